@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.base.SpareCopy;
 import meridian.base.Ticker;
 import meridian.server.Json;
 import org.slf4j.Logger;
@@ -130,6 +131,12 @@ public final class DamagedCopies implements RunningComponent {
         }
     }
 
+    /** Reports a file that was restored from its {@link SpareCopy}. */
+    public void restored(String file) {
+        LOG.warn("{} on {} was damaged, and has been restored from its spare copy", file, self);
+        copies.put(file, new Copy(Phase.REPAIRED, "it differed from its spare copy", "", ticker.nanos()));
+    }
+
     private void enter(String resource, Phase phase) {
         copies.computeIfPresent(resource, (_, copy) -> new Copy(phase, copy.reason, "", ticker.nanos()));
     }
@@ -182,7 +189,7 @@ public final class DamagedCopies implements RunningComponent {
         }
         return Problem.warning(
                 "The copy of " + resource + " on " + self + " was damaged",
-                "Cause: " + copy.reason + ". It is rebuilt from the other nodes. Check the machine's disk.");
+                "Cause: " + copy.reason + ". It is rebuilt from intact copies. Check the machine's disk.");
     }
 
     @Override

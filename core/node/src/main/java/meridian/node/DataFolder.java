@@ -9,6 +9,7 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
+import meridian.base.SpareCopy;
 import meridian.component.DamagedCopies;
 import meridian.component.PendingRestore;
 import meridian.component.Quarantine;
@@ -26,10 +27,13 @@ public final class DataFolder implements AutoCloseable {
 
     private final Path path;
     private volatile Identity identity;
+    private final boolean wasIdentityRestored;
     private final Encryption encryption;
     private final FolderLock lock;
 
-    private DataFolder(Path path, Identity identity, Encryption encryption, FolderLock lock) {
+    private DataFolder(
+            Path path, Identity identity, boolean wasIdentityRestored, Encryption encryption, FolderLock lock) {
+        this.wasIdentityRestored = wasIdentityRestored;
         this.path = path;
         this.encryption = encryption;
         this.identity = identity;
@@ -68,10 +72,13 @@ public final class DataFolder implements AutoCloseable {
         disk.createFolders(path);
         FolderLock lock = FolderLock.take(path).orElseThrow(() -> inUse(path));
         try {
+            SpareCopy spare = new SpareCopy(disk, path.resolve(IDENTITY));
+            boolean restored = spare.repair();
             Identity identity =
                     identify(path, new Identity(cluster, node, randomness.nextLong(), encryption.keyId()), disk);
+            spare.keep();
             createStoreFolders(path, disk);
-            return new DataFolder(path, identity, encryption, lock);
+            return new DataFolder(path, identity, restored, encryption, lock);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
@@ -208,6 +215,12 @@ public final class DataFolder implements AutoCloseable {
 
     public Identity identity() {
         return identity;
+    }
+
+    void reportRepair(DamagedCopies copies) {
+        if (wasIdentityRestored) {
+            copies.restored(IDENTITY);
+        }
     }
 
     /** Makes the node another member of the default space. Its log and its state must have been removed. */

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.base.SpareCopy;
 import meridian.server.Json;
 import meridian.server.Refusal;
 
@@ -26,7 +27,7 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
     }
 
     void write(Disk disk, Path file) {
-        disk.replace(file, toJson().getBytes(StandardCharsets.UTF_8));
+        new SpareCopy(disk, file).write(toJson().getBytes(StandardCharsets.UTF_8));
     }
 
     private String toJson() {

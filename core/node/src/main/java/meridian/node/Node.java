@@ -125,6 +125,7 @@ public final class Node implements AutoCloseable {
             throws InterruptedException {
         DamagedCopies copies =
                 new DamagedCopies(config.node().id(), config.node().data(), ports.disk(), ports.ticker());
+        folder.reportRepair(copies);
         DefaultSpaceRepair repair = new DefaultSpaceRepair(folder, ports, copies);
         for (boolean mayRepair = true; ; mayRepair = false) {
             repair.setAsideIfDecided();

@@ -107,6 +107,35 @@ class DataFolderTest {
     }
 
     @Test
+    void an_identity_is_restored_from_its_spare_copy_and_the_other_way_round() {
+        long incarnation = incarnation("meridian", N1);
+        for (String name : List.of("identity.json", "identity.json.spare", "identity.json")) {
+            Path file = folder.resolve(name);
+            byte[] intact = disk.read(file);
+            for (int position = 0; position < intact.length; position += 7) {
+                disk.overwrite(file, position, new byte[] {(byte) (intact[position] ^ 1)});
+                assertThat(incarnation("meridian", N1)).isEqualTo(incarnation);
+            }
+            disk.delete(file);
+            assertThat(incarnation("meridian", N1)).isEqualTo(incarnation);
+            assertThat(disk.read(file)).isEqualTo(intact);
+        }
+    }
+
+    @Test
+    void a_folder_that_was_found_running_twice_is_refused_until_its_marker_is_deleted() {
+        try (DataFolder first = open("meridian", N1)) {
+            assertThat(first.markDuplicate(new NodeId("n2"), disk))
+                    .hasMessageContaining("n2 was connected to another process");
+        }
+        assertThatThrownBy(() -> open("meridian", N1)).hasMessageContaining("delete " + folder.resolve("duplicate"));
+
+        disk.delete(folder.resolve("duplicate"));
+
+        assertThat(incarnation("meridian", N1)).isEqualTo(100);
+    }
+
+    @Test
     void a_corrupt_identity_reports_how_to_rejoin() {
         disk.replace(folder.resolve("identity.json"), "{\"format\":1,\"clus".getBytes(StandardCharsets.UTF_8));
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The calls between a node and Kafka's process. */
 final class BrokerApi {
     // To Kafka's process.
+    static final Method<String, Boolean> REPAIR_FILE = new Method<>("repair-file", String.class, Boolean.class);
     static final Method<Launch, Boolean> FORMAT = new Method<>("format", Launch.class, Boolean.class);
     static final Method<Launch, Boolean> START = new Method<>("start", Launch.class, Boolean.class);
 

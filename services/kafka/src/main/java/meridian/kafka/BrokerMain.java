@@ -17,6 +17,7 @@ import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.base.DiskReserve;
 import meridian.base.Machine;
+import meridian.base.SpareCopy;
 import meridian.cluster.ResidencyTable;
 import meridian.component.RemoteAccess;
 import meridian.kafka.BrokerApi.Launch;
@@ -63,6 +64,7 @@ public final class BrokerMain implements BrokerContext {
     BrokerMain(PipeRpc node) {
         this.node = node;
         this.access = new RemoteAccess(node, guard::closeRevoked);
+        node.handle(BrokerApi.REPAIR_FILE, file -> new SpareCopy(Machine.disk(), Path.of(file)).repair());
         node.perform(BrokerApi.FORMAT, this::format);
         node.perform(BrokerApi.START, this::start);
         node.perform(BrokerApi.SET_LINKS, links::set);
@@ -110,6 +112,7 @@ public final class BrokerMain implements BrokerContext {
                 launch.brokers().startingWith(launch.node()),
                 guard,
                 Optional.of(links).filter(_ -> launch.shapingAllowed()));
+        new SpareCopy(Machine.disk(), folder.resolve(KafkaService.FORMATTED)).keep();
         if (mark != null) {
             started.compareLogs();
         }

@@ -21,6 +21,7 @@ import meridian.base.NodeId;
 import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.DamagedCopies;
 import meridian.component.FirstUse;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaService implements RunningComponent, Supervisor.Program {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaService.class);
-    private static final String FORMATTED = "meta.properties";
+    static final String FORMATTED = "meta.properties";
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -294,6 +295,13 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         Map<String, String> settings =
                 BrokerSettings.of(config, brokers, place.id(), place.host(), rack, next.tls, folder);
         next.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
+        BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
+        launched = started;
+        // The node does not write to a folder in which the sandboxed broker can create links.
+        if (started.call(BrokerApi.REPAIR_FILE, folder.resolve(FORMATTED).toString())
+                .get()) {
+            node.services().use(DamagedCopies.class).restored("kafka/" + FORMATTED);
+        }
         boolean isFormatted = isFormatted(brokers);
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
@@ -304,8 +312,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 links.isShapingAllowed(),
                 next.tls.clients().isPresent(),
                 recovery.isEnabled() ? recovery.mark(isFormatted ? folderProperty("directory.id") : "") : null);
-        BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
-        launched = started;
+
         if (!isFormatted) {
             started.format(launch);
         }

@@ -295,6 +295,20 @@ class DamagedReplicasTest {
     }
 
     @Test
+    void a_damaged_identity_of_the_folder_is_restored() {
+        Path identity = folder(0).resolve("meta.properties");
+        String intact = LogFiles.text(identity);
+        cluster.stop(0);
+        LogFiles.flip(identity, intact.indexOf("cluster.id=") + 15, 0);
+
+        cluster.start();
+
+        awaitReady();
+        assertThat(LogFiles.text(identity)).isEqualTo(intact);
+        assertThat(commands.run("doctor")).contains("kafka/meta.properties on n1 was damaged");
+    }
+
+    @Test
     void a_broker_that_exits_at_its_start_says_why() {
         cluster.stop(0);
         // Kafka takes its whole folder offline if it cannot open a segment, and then halts the process.
@@ -344,6 +358,7 @@ class DamagedReplicasTest {
     private static Runnable keepBrokerDown(int node) {
         Path identity = folder(node).resolve("meta.properties");
         String intact = LogFiles.text(identity);
+        DISK.delete(Path.of(identity + ".spare"));
         LogFiles.write(identity, intact.replace("node.id=", "node.id=9"));
         return () -> LogFiles.write(identity, intact);
     }
