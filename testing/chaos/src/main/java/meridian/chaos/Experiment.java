@@ -17,14 +17,22 @@ import meridian.testkit.Seeds;
  * @param settings extra node configuration
  * @param used the mechanisms that the faults need
  * @param replay the command that replays it
+ * @param old the version that the nodes run until a fault upgrades them
  */
 record Experiment(
-        String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay, Profile profile) {
+        String name,
+        long seed,
+        int nodes,
+        String settings,
+        Set<Mechanism> used,
+        String replay,
+        Profile profile,
+        Optional<Product> old) {
     private static final Path RUNS = Path.of("testing", "chaos", "target", "runs");
     private static final int NODES = 3;
 
     Experiment(String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay) {
-        this(name, seed, nodes, settings, used, replay, Profile.USUAL);
+        this(name, seed, nodes, settings, used, replay, Profile.USUAL, Optional.empty());
     }
 
     /** The requested seed, or a fresh one. */
@@ -44,7 +52,7 @@ record Experiment(
         Folders.delete(folder);
         Site site = Site.with(used, folder.resolve("hosts"));
         try (ProcessCluster cluster =
-                new ProcessCluster(folder, nodes, settings + profile.settings(), profile.nodeHeap(), site)) {
+                new ProcessCluster(folder, nodes, settings + profile.settings(), profile.nodeHeap(), site, old)) {
             course.run(new Setting(cluster, folder, new SeededRandomness(seed)));
         } catch (AssertionError | RuntimeException failure) {
             throw new ChaosFailure(

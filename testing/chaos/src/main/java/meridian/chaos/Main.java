@@ -91,6 +91,13 @@ public final class Main implements Callable<Integer> {
                     "All workloads but the canaries, in four phases at a lower request rate, and every fault at least once. --workload and --faults narrow it.")
     private boolean all;
 
+    @Option(
+            names = "--upgrade-from",
+            paramLabel = "FOLDER",
+            description =
+                    "The built sources of an older version. The nodes begin with it, and the fault overlap-upgrade upgrades them.")
+    private @Nullable Path upgradeFrom;
+
     @Option(names = "--record", description = "Add the result to docs/reliability.md.")
     private boolean record;
 
@@ -141,7 +148,14 @@ public final class Main implements Callable<Integer> {
                         .map(kind -> kind.settingsIfNamed(Site.harnessAddress(menu.needs())))
                         .collect(Collectors.joining());
         Experiment experiment = new Experiment(
-                "chaos", chosen, nodes, settings, menu.needs(), replay(chosen), all ? Profile.ALL : Profile.USUAL);
+                "chaos",
+                chosen,
+                nodes,
+                settings,
+                menu.needs(),
+                replay(chosen),
+                all ? Profile.ALL : Profile.USUAL,
+                Optional.ofNullable(upgradeFrom).map(Product::builtIn));
         ChaosRun run = new ChaosRun(experiment, phases, menu, reportFolder(chosen), System.out::println);
         try {
             run.run();
@@ -197,6 +211,9 @@ public final class Main implements Callable<Integer> {
         }
         if (!faults.isEmpty()) {
             words.add("--faults " + String.join(",", faults));
+        }
+        if (upgradeFrom != null) {
+            words.add("--upgrade-from " + upgradeFrom);
         }
         return String.join(" ", words);
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.NodeId;
@@ -86,6 +87,19 @@ public record NodeLayout(
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the place of a clone: the same node, with other ports and another folder. */
+    NodeLayout ofClone() {
+        IntFunction<Address> unused = count -> new Address(peer.host(), FreePorts.take(count));
+        return new NodeLayout(
+                id,
+                unused.apply(1),
+                unused.apply(1),
+                unused.apply(1),
+                declaredPorts(port -> unused.apply(port.count())),
+                certificates,
+                folder.resolveSibling(id + "-clone"));
     }
 
     /** Nodes are assigned to three regions round robin. */

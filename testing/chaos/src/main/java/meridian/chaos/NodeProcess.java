@@ -22,14 +22,21 @@ public final class NodeProcess {
 
     private final NodeLayout place;
     private final List<String> command;
+
+    /** Starts the version before an upgrade; empty in a run without one. */
+    private final List<String> oldCommand;
+
     private final Site site;
     private @Nullable Process process;
+    private boolean old;
     private boolean paused;
     private boolean reported;
 
-    NodeProcess(NodeLayout place, List<String> command, Site site) {
+    NodeProcess(NodeLayout place, List<String> command, List<String> oldCommand, Site site) {
         this.place = place;
         this.command = command;
+        this.oldCommand = oldCommand;
+        this.old = !oldCommand.isEmpty();
         this.site = site;
     }
 
@@ -47,7 +54,7 @@ public final class NodeProcess {
         Folders.delete(place.scratch());
         Folders.create(place.scratch());
         try {
-            process = ChildLauncher.start(new ProcessBuilder(site.command(place, command))
+            process = ChildLauncher.start(new ProcessBuilder(site.command(place, old ? oldCommand : command))
                     .directory(place.folder().toFile())
                     .redirectInput(new File("/dev/null"))
                     .redirectErrorStream(true)
@@ -56,6 +63,20 @@ public final class NodeProcess {
             throw new ChaosFailure("Cannot start " + id() + ": " + e.getMessage(), e);
         }
         reported = false;
+    }
+
+    public synchronized boolean runsOldVersion() {
+        return old;
+    }
+
+    /** Takes effect at its next start. */
+    public synchronized void useOldVersion(boolean use) {
+        old = use;
+    }
+
+    /** Returns whether it is running, and has started all its components. */
+    public boolean hasStarted() {
+        return isRunning() && !place.endpoint().ownerSecret().isEmpty();
     }
 
     /** Starts it unless it is running. */
@@ -147,7 +168,7 @@ public final class NodeProcess {
         Folders.delete(place.snapshot());
     }
 
-    private void copy(Path from, Path to) {
+    void copy(Path from, Path to) {
         Invariant.check(!isRunning(), "%s still uses its folder", id());
         Folders.delete(to);
         run("sh", "-ec", "cp -a \"$1\" \"$2\"; sync -f \"$2\"", "sh", from.toString(), to.toString());
@@ -158,7 +179,7 @@ public final class NodeProcess {
         return Folders.read(place.output());
     }
 
-    String lastWords() {
+    public String lastWords() {
         return output().lines().reduce("", (_, line) -> line);
     }
 

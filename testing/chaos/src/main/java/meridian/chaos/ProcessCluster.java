@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
@@ -26,6 +27,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
     private final Site site;
+    private final Function<NodeLayout, NodeProcess> newProcess;
     private final Cleanup cleanup = Cleanup.atExit();
     private final Map<NodeProcess, ControlPort> nodes = new LinkedHashMap<>();
 
@@ -34,27 +36,40 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @param settings extra configuration, the same for all nodes
      * @param site hosts the nodes; closed with the cluster
+     * @param old the version that the nodes run at first, if it is not this one
      */
-    ProcessCluster(Path folder, int count, String settings, List<String> heap, Site site) {
+    ProcessCluster(Path folder, int count, String settings, List<String> heap, Site site, Optional<Product> old) {
         this.site = site;
         cleanup.later(site::close);
         try {
-            prepare(site.places(count, Folders.create(folder)), settings, heap);
+            List<NodeLayout> places = site.places(count, Folders.create(folder));
+            newProcess = place -> prepare(place, NodeFile.write("chaos", place, places, site, settings), heap, old);
+            for (NodeLayout place : places) {
+                nodes.put(
+                        newProcess.apply(place), new ControlPort(http, place.metrics(), place.endpoint()::ownerSecret));
+            }
         } catch (RuntimeException failure) {
             close();
             throw failure;
         }
     }
 
-    private void prepare(List<NodeLayout> places, String settings, List<String> heap) {
-        Product product = Product.installed();
-        for (NodeLayout place : places) {
-            Folders.create(place.folder());
-            Folders.write(place.configuration(), NodeFile.write("chaos", place, places, site, settings));
-            NodeProcess node = new NodeProcess(place, product.node(place.configuration(), place.scratch(), heap), site);
-            cleanup.later(node::kill);
-            nodes.put(node, new ControlPort(http, place.metrics(), place.endpoint()::ownerSecret));
-        }
+    private NodeProcess prepare(NodeLayout place, String configuration, List<String> heap, Optional<Product> old) {
+        Folders.create(place.folder());
+        Folders.write(place.configuration(), configuration);
+        Function<Product, List<String>> command = product -> product.node(place.configuration(), place.scratch(), heap);
+        NodeProcess node = new NodeProcess(
+                place, command.apply(Product.installed()), old.map(command).orElse(List.of()), site);
+        cleanup.later(node::kill);
+        return node;
+    }
+
+    /** Copies a stopped node's data and its list of members. The clone is not among the {@link #nodes}, and is not started. */
+    public NodeProcess cloneOf(NodeProcess original) {
+        NodeProcess clone = newProcess.apply(original.place().ofClone());
+        Folders.create(NodeLayout.disk(clone.place().folder()));
+        original.copy(original.place().data(), clone.place().data());
+        return clone;
     }
 
     /** Starts all of them and waits until they serve. */

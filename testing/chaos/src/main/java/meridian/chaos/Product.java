@@ -18,6 +18,7 @@ import meridian.main.Components;
  */
 record Product(Path home, Path build) {
     private static final Path OWN = Path.of("testing", "chaos", "target");
+    private static final Path CURRENT_BUILD = Path.of("target", "builds", "current");
     private static final String LAUNCHER = "meridian";
 
     /** Several nodes share a small machine with other work. */
@@ -38,11 +39,20 @@ record Product(Path home, Path build) {
                         folder,
                         Optional.ofNullable(System.getProperty("meridian.build"))
                                 .map(Path::of)
-                                .orElse(folder.resolve("target/builds/current")));
+                                .orElse(folder.resolve(CURRENT_BUILD)));
             }
         }
         throw new ChaosFailure("There is no launcher '" + LAUNCHER + "' in " + start
                 + " or above it: start this by ./meridian chaos, or from within the sources.");
+    }
+
+    /** Returns the newest build in the sources of another version. */
+    static Product builtIn(Path home) {
+        Path build = home.toAbsolutePath().resolve(CURRENT_BUILD);
+        if (!Files.isDirectory(build)) {
+            throw new ChaosFailure("There is no build in " + home + ": run ./meridian build there.");
+        }
+        return new Product(home.toAbsolutePath(), build);
     }
 
     /** Probes this machine's fault mechanisms, in a private folder. */

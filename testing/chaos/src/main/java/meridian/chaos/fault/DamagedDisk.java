@@ -30,9 +30,9 @@ record DamagedDisk(Optional<Damage> damage) implements Disruption, Injection {
 
     private static final int DRAWS_MAX = 100;
 
-    /** These are set aside already, or the reference lists them as not repaired. */
+    /** These hold no data or are set aside already. The reference lists the last two as not repaired. */
     private static final Pattern SPARED = Pattern.compile(
-            "identity.json|damaged/.*|zookeeper/replaced/.*|kafka/(meta.properties|log-start-offset-checkpoint|.*index)");
+            "[^/]*\\.log|(sandbox|console|damaged|zookeeper/replaced)/.*|kafka/(log-start-offset-checkpoint|.*index)");
 
     static Begun beginAny(FaultContext scene) {
         boolean reverts = scene.randomness().chance(0.25);

@@ -144,6 +144,14 @@ public final class Faults {
             damage("delete", "a file of the leader deleted", Optional.of(Damage.DELETED)),
             damage("revert", "the leader's disk reverted to an older snapshot", Optional.empty()));
 
+    public static final Fault CLONE = new Fault(
+            "clone",
+            "clone",
+            1,
+            "an older copy of a node's machine started beside it (only if named)",
+            NOTHING,
+            new ClonedMachine());
+
     public static final List<Fault> OVERLAPS = List.of(
             new Fault(
                     "overlap",
@@ -165,7 +173,14 @@ public final class Faults {
                     1,
                     "the same, of which the first is a full disk (only if named)",
                     Set.of(Mechanism.DISKS),
-                    new Overlap(Disruption::fillDisk)));
+                    new Overlap(Disruption::fillDisk)),
+            new Fault(
+                    "overlap",
+                    "overlap-upgrade",
+                    1,
+                    "the same, of which the first is a step of an upgrade (only if named; see --upgrade-from)",
+                    NOTHING,
+                    new Overlap(new Upgrade())));
 
     /** Only injected if named. */
     public static final List<Fault> SUSTAINED = List.of(
@@ -225,7 +240,7 @@ public final class Faults {
     }
 
     public static List<Fault> all() {
-        return Stream.of(USUAL, SUSTAINED, DAMAGE, OVERLAPS)
+        return Stream.of(USUAL, SUSTAINED, DAMAGE, List.of(CLONE), OVERLAPS)
                 .flatMap(List::stream)
                 .toList();
     }
