@@ -1,6 +1,7 @@
 package meridian.base;
 
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
@@ -14,6 +15,11 @@ public final class SystemErrors {
                     + "|Too many open files|Input/output error|Address already in use");
 
     private SystemErrors() {}
+
+    /** Returns whether the disk has failed to read the data, as with a bad sector. */
+    public static boolean isFailedRead(UncheckedIOException failure) {
+        return String.valueOf(failure.getCause().getMessage()).contains("Input/output error");
+    }
 
     /** Returns whether the failure says nothing about the data, as after a full disk or an interrupt. */
     public static boolean isCauseOf(Throwable failure) {

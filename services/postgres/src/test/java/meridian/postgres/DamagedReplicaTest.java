@@ -273,6 +273,11 @@ class DamagedReplicaTest {
         commands.done("sql rebuild shop n" + (standby + 1));
         assertThat(rows()).isEqualTo("1");
         assertThat(files(standby).divergedWal()).isNotEmpty();
+
+        shop.cluster.stop(standby);
+        files(standby).backdateDivergedWal(8);
+        shop.cluster.start();
+        await("the kept WAL expires", () -> files(standby).divergedWal(), List::isEmpty);
     }
 
     /** Waits until the store and the standby have recorded the last commit. */

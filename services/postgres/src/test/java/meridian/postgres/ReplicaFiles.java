@@ -58,6 +58,10 @@ record ReplicaFiles(Path folder) {
         return Machine.disk().walk(folder.resolve("diverged"));
     }
 
+    void backdateDivergedWal(int days) {
+        shell("touch -d '" + days + " days ago' \"$1\"/diverged/*");
+    }
+
     private void shell(String script) {
         try {
             Process process = new ProcessBuilder("sh", "-ec", script, "sh", String.valueOf(folder.getFileName()))

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.base.Invariant;
+import meridian.base.SystemErrors;
 
 /**
  * Reads the files of a data directory while its server may be changing them. So each result is only a suspicion, which the caller has to
@@ -44,7 +45,7 @@ public record DataFiles(Path directory, Disk disk) {
         }
     }
 
-    /** The pages that are all zeros, and those with a wrong checksum. */
+    /** The pages that are all zeros, and those that have a wrong checksum or cannot be read. */
     public record Scan(List<Pages> zero, List<Pages> invalid) {}
 
     /** A relation, by the numbers in the name of its file. The database of a shared one is empty. */
@@ -116,7 +117,18 @@ public record DataFiles(Path directory, Disk disk) {
     }
 
     private int inspect(Pages range, Scan scan) {
-        List<Page> pages = read(range);
+        List<Page> pages;
+        try {
+            pages = read(range);
+        } catch (UncheckedIOException e) {
+            if (!SystemErrors.isFailedRead(e)) {
+                throw e;
+            }
+            if (scan.invalid.size() < FINDINGS_MAX) {
+                scan.invalid.add(range);
+            }
+            return 0;
+        }
         long block = firstBlock(range);
         for (int i = 0; i < pages.size(); i++) {
             boolean zero = pages.get(i).isZero();
@@ -160,7 +172,7 @@ public record DataFiles(Path directory, Disk disk) {
         }
     }
 
-    /** Returns whether one of these pages has a wrong checksum now. */
+    /** Returns whether one of these pages has a wrong checksum or cannot be read now. */
     public boolean isInvalid(Pages range) {
         Scan scan = new Scan(new ArrayList<>(), new ArrayList<>());
         inspect(range, scan);

@@ -205,7 +205,8 @@ public final class Verifier {
         return invalid.stream()
                 .filter(pages ->
                         files.isInvalid(pages) && !Poll.until(Duration.ofMillis(100), () -> !files.isInvalid(pages)))
-                .map(pages -> new Corruption(Corruption.Kind.UNREADABLE, pages + " has a wrong checksum"))
+                .map(pages ->
+                        new Corruption(Corruption.Kind.UNREADABLE, pages + " has a wrong checksum, or cannot be read"))
                 .findFirst();
     }
 
