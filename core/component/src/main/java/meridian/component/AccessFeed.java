@@ -26,7 +26,7 @@ public final class AccessFeed {
     private long sentRevision;
     private CompletableFuture<?> lastHeartbeat = CompletableFuture.completedFuture("");
 
-    /** @param backupKind the child serves no clients while items of this kind are being restored */
+    /** @param backupKind the child is told which items of this kind are being restored */
     public AccessFeed(PipeRpc child, NodeContext node, String backupKind) {
         this.backupKind = backupKind;
         this.child = child;
@@ -56,7 +56,7 @@ public final class AccessFeed {
                 new RemoteAccess.Heartbeat(
                         node.environment().clock().unixMillis(),
                         node.diskAlarm().refusal().orElse(""),
-                        node.restore().isPending(backupKind)));
+                        node.restore().missing(backupKind)));
     }
 
     /** Does not block. */

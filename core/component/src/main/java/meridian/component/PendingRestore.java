@@ -3,6 +3,7 @@ package meridian.component;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Set;
+import java.util.stream.Collectors;
 import meridian.base.Disk;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +36,40 @@ public final class PendingRestore {
 
     /** Returns whether any item of a {@link BackupSource#kind} may be missing. */
     public boolean isPending(String kind) {
-        Set<String> titles = failed;
-        return pending && (titles == null || titles.stream().anyMatch(title -> title.startsWith(kind + " ")));
+        return missing(kind).isAny();
     }
 
     public boolean isPending(String kind, String name) {
+        return missing(kind).includes(name);
+    }
+
+    /** The items of one kind that are not restored yet. */
+    public record Missing(boolean all, Set<String> names) {
+        public static final Missing NONE = new Missing(false, Set.of());
+
+        public boolean isAny() {
+            return all || !names.isEmpty();
+        }
+
+        public boolean includes(String name) {
+            return all || names.contains(name);
+        }
+    }
+
+    Missing missing(String kind) {
         Set<String> titles = failed;
-        return pending && (titles == null || titles.contains(kind + " " + name));
+        if (!pending) {
+            return Missing.NONE;
+        }
+        if (titles == null) {
+            return new Missing(true, Set.of());
+        }
+        return new Missing(
+                false,
+                titles.stream()
+                        .filter(title -> title.startsWith(kind + " "))
+                        .map(title -> title.substring(kind.length() + 1))
+                        .collect(Collectors.toSet()));
     }
 
     /** Lets clients use all items but these. */

@@ -39,7 +39,7 @@ public final class RemoteAccess {
     private final AtomicInteger ticksWithoutHeartbeat = new AtomicInteger(Integer.MIN_VALUE);
 
     private volatile boolean started;
-    private volatile boolean restoring;
+    private volatile PendingRestore.Missing restoring = PendingRestore.Missing.NONE;
     private volatile Access access = Access.EMPTY;
     private volatile String diskRefusal = "";
 
@@ -47,7 +47,7 @@ public final class RemoteAccess {
     private volatile long clockOffsetMillis;
 
     /** @param diskRefusal why writes are refused; empty if they are not */
-    record Heartbeat(long unixMillis, String diskRefusal, boolean restoring) {}
+    record Heartbeat(long unixMillis, String diskRefusal, PendingRestore.Missing restoring) {}
 
     record Login(String name, String secret, String host) {}
 
@@ -86,8 +86,8 @@ public final class RemoteAccess {
         return Machine.clock().unixMillis() + clockOffsetMillis;
     }
 
-    /** See {@link PendingRestore}. */
-    public boolean isRestoring() {
+    /** Returns the items that clients must not use yet. */
+    public PendingRestore.Missing restoring() {
         return restoring;
     }
 

@@ -1,6 +1,7 @@
 package meridian.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import meridian.access.AccessKey;
 import meridian.base.Bytes;
+import meridian.base.Machine;
+import meridian.component.PendingRestore;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.MemoryBackup;
 import meridian.testcluster.TestCluster;
@@ -52,6 +55,24 @@ class BucketBackupTest {
                                 Arrays.hashCode(object.asByteArray()),
                                 object.response().metadata()))
                         .toList());
+    }
+
+    @Test
+    void a_bucket_whose_restore_has_failed_does_not_block_the_others() {
+        s3.createBucket(b -> b.bucket("whole"));
+        s3.createBucket(b -> b.bucket("partial"));
+        cluster.stop();
+        Machine.disk().replace(cluster.dataFolder(0).resolve(PendingRestore.FILE), new byte[0]);
+        cluster.start();
+        PendingRestore restore = cluster.node(0).restore();
+        try {
+            restore.limitTo(List.of("bucket partial"));
+
+            put("whole", "key", 1);
+            assertThatThrownBy(() -> put("partial", "key", 1)).hasMessageContaining(PendingRestore.MESSAGE);
+        } finally {
+            restore.finish();
+        }
     }
 
     @Test

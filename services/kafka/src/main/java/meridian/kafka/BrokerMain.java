@@ -19,6 +19,7 @@ import meridian.base.DiskReserve;
 import meridian.base.Machine;
 import meridian.base.SpareCopy;
 import meridian.cluster.ResidencyTable;
+import meridian.component.PendingRestore;
 import meridian.component.RemoteAccess;
 import meridian.kafka.BrokerApi.Launch;
 import meridian.kafka.delay.DelayRelay;
@@ -182,7 +183,7 @@ public final class BrokerMain implements BrokerContext {
                 guard.closeStalled();
                 access.tick();
                 if (relay == null
-                        && !isRestoring()
+                        && !restoring().isAny()
                         && round++ % ROUNDS_BETWEEN_RELAY_CHECKS == 0
                         && started.load().delayed()) {
                     relay = DelayRelay.start(launch.client(), launch.node(), this::unixMillis);
@@ -212,8 +213,8 @@ public final class BrokerMain implements BrokerContext {
     }
 
     @Override
-    public boolean isRestoring() {
-        return access.isRestoring();
+    public PendingRestore.Missing restoring() {
+        return access.restoring();
     }
 
     @Override

@@ -2,6 +2,7 @@ package meridian.kafka;
 
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import meridian.base.Machine;
+import meridian.component.PendingRestore;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.MemoryBackup;
 import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -22,6 +26,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +79,33 @@ class TopicBackupTest {
             }
             return content;
         }
+    }
+
+    @Test
+    void a_topic_whose_restore_has_failed_does_not_block_the_others() throws Exception {
+        KafkaClients.createTopic(commands, "whole");
+        KafkaClients.createTopic(commands, "partial");
+        cluster.stop();
+        Machine.disk().replace(cluster.dataFolder(0).resolve(PendingRestore.FILE), new byte[0]);
+        cluster.start();
+        PendingRestore restore = cluster.node(0).restore();
+        try {
+            restore.limitTo(List.of("topic partial"));
+
+            assertThat(KafkaClients.read(settings(), "whole")).isEqualTo("1");
+            assertThatThrownBy(() -> KafkaClients.read(settings(), "partial"))
+                    .isInstanceOf(TopicAuthorizationException.class);
+        } finally {
+            restore.finish();
+        }
+        Await.until(
+                "the topic is served",
+                () -> admin.listTopics()
+                        .names()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .contains("partial"));
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class ClientGuard {
             KafkaChannel built = original.buildChannel(id, key, receiveBytesMax, pool, metadata);
             Connection connection = new Connection(built, (SocketChannel) key.channel(), receiveBytesMax, pool);
             add(connection);
-            if (context.isRestoring()) {
+            if (context.restoring().all()) {
                 connection.disconnect();
             }
             return connection.channel;

@@ -10,6 +10,7 @@ import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.cluster.ResidencyTable;
+import meridian.component.PendingRestore;
 import org.jspecify.annotations.Nullable;
 
 /** The node state available to the broker's plug-ins. */
@@ -43,6 +44,6 @@ public interface BrokerContext {
 
     Optional<String> diskRefusal();
 
-    /** Returns whether topics are still being restored, so that clients must not connect. */
-    boolean isRestoring();
+    /** Returns the topics that are still being restored, so that clients must not use them. */
+    PendingRestore.Missing restoring();
 }

@@ -88,6 +88,12 @@ public final class RoleAuthorizer implements Authorizer {
         Caller caller = caller(context.principal(), context.clientAddress());
         ResourceType type = action.resourcePattern().resourceType();
         String name = action.resourcePattern().name();
+        if (type == ResourceType.TOPIC
+                && !(caller instanceof Caller.Node)
+                && node.restoring().includes(name)) {
+            // Any other error would also fail the other topics of the request.
+            return AuthorizationResult.DENIED;
+        }
         boolean allowed = changesBroker(context, type)
                 ? node.authorizer(caller).owner().isEmpty()
                 : isPublic(context, type, action.operation()) || may(caller, type, action.operation(), name);
