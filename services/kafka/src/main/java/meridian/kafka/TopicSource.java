@@ -2,9 +2,11 @@ package meridian.kafka;
 
 import static meridian.kafka.LocalTopics.await;
 
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
@@ -49,6 +53,12 @@ final class TopicSource implements BackupSource {
 
     /** Without compaction, so many offsets are read only once. */
     private static final long SECTION_OFFSETS = 1 << 14;
+
+    /** Sections are nested, so that a backup has to look at only a few of a large partition's. */
+    private static final int SECTIONS_PER_PARENT = 8;
+
+    /** The messages at this many last offsets identify a section. Those of aborted transactions do not count. */
+    private static final int IDENTIFYING_OFFSETS = 64;
 
     /** While a topic is restored: its batches are not those that it once accepted, and its start offset must be settable. */
     private static final Map<String, String> RESTORING = Map.of(
@@ -172,7 +182,7 @@ final class TopicSource implements BackupSource {
             Topics.Range offsets = ranges.get(partition);
             PartitionReader.Range range = new PartitionReader.Range(name, partition, offsets.start(), offsets.end());
             if (isCompacted(settings)) {
-                copy(range, item);
+                copy(range, item::write);
             } else {
                 copyInSections(topic, range, item);
             }
@@ -194,26 +204,45 @@ final class TopicSource implements BackupSource {
     }
 
     private void copyInSections(TopicDescription topic, PartitionReader.Range all, Records out) {
+        long size = SECTION_OFFSETS;
+        while (size * SECTIONS_PER_PARENT < all.to() - all.from()) {
+            size *= SECTIONS_PER_PARENT;
+        }
         for (long from = all.from(); from < all.to(); ) {
-            PartitionReader.Range section = new PartitionReader.Range(
-                    all.topic(),
-                    all.partition(),
-                    from,
-                    Math.min(all.to(), (from / SECTION_OFFSETS + 1) * SECTION_OFFSETS));
-            out.writeImmutable(
-                    "topic " + topic.topicId() + " " + section.partition() + " " + section.from() + " " + section.to(),
-                    records -> copy(section, records));
-            from = section.to();
+            long to = Math.min(all.to(), (from / size + 1) * size);
+            PartitionReader.Range section = new PartitionReader.Range(all.topic(), all.partition(), from, to);
+            out.writeImmutable(identity(topic, section), records -> {
+                if (section.to() - section.from() > SECTION_OFFSETS) {
+                    copyInSections(topic, section, records);
+                } else {
+                    copy(section, records::write);
+                }
+            });
+            from = to;
         }
     }
 
-    private void copy(PartitionReader.Range range, Records out) {
+    /** The offsets are not enough: after a loss, or after all machines were reverted, other messages get them. */
+    private String identity(TopicDescription topic, PartitionReader.Range section) {
+        MessageDigest last = Hashes.sha256();
+        long from = Math.max(section.from(), section.to() - IDENTIFYING_OFFSETS);
+        copy(new PartitionReader.Range(section.topic(), section.partition(), from, section.to()), last::update);
+        return "topic %s %d %d %d %s"
+                .formatted(
+                        topic.topicId(),
+                        section.partition(),
+                        section.from(),
+                        section.to(),
+                        HexFormat.of().formatHex(last.digest()));
+    }
+
+    private void copy(PartitionReader.Range range, Consumer<byte[]> out) {
         for (long from = range.from(); from < range.to(); ) {
             Messages page = await(running()
                     .call(
                             BrokerApi.EXPORT,
                             new PartitionReader.Range(range.topic(), range.partition(), from, range.to())));
-            page.encoded().forEach(out::write);
+            page.encoded().forEach(out);
             from = page.end();
         }
     }

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import meridian.base.Machine;
 import meridian.component.PendingRestore;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.MemoryBackup;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
+import meridian.testkit.OlderCopy;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -106,6 +108,27 @@ class TopicBackupTest {
                         .toCompletableFuture()
                         .join()
                         .contains("partial"));
+    }
+
+    @Test
+    void a_backup_does_not_reuse_lost_messages_whose_offsets_were_used_again() throws Exception {
+        commands.done("kafka topic create reused --partitions 1");
+        cluster.stop();
+        OlderCopy empty = OlderCopy.take(cluster.dataFolder(0), cluster.home().resolve("older"));
+        MemoryBackup backups = new MemoryBackup("topic");
+        for (String value : List.of("lost", "new")) {
+            cluster.stop();
+            empty.revert();
+            cluster.start();
+            try (KafkaProducer<String, String> producer = KafkaClients.producer(settings())) {
+                IntStream.range(0, 40_000).forEach(_ -> producer.send(new ProducerRecord<>("reused", value)));
+            }
+            backups.take(cluster.node(0));
+        }
+
+        backups.restore(cluster.node(0), "reused", "reused-copy");
+
+        assertThat(content("reused-copy")).hasSize(40_003).isEqualTo(content("reused"));
     }
 
     @Test

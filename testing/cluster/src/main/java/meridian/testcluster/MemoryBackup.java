@@ -1,6 +1,7 @@
 package meridian.testcluster;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,10 @@ import meridian.component.NodeContext;
 public final class MemoryBackup implements BackupSource.Items {
     private final String kind;
     private final Map<String, List<byte[]>> items = new TreeMap<>();
+
+    /** A later backup with this object reuses them, as one in a repository does. */
+    private final Map<String, List<byte[]>> sections = new HashMap<>();
+
     private Consumer<byte[]> onRecord = _ -> {};
 
     public MemoryBackup(String kind) {
@@ -39,7 +44,11 @@ public final class MemoryBackup implements BackupSource.Items {
     }
 
     public void restore(NodeContext node, String item, String as) throws InterruptedException, ExecutionException {
-        source(node).restore(as, Objects.requireNonNull(items.get(item), item).iterator());
+        source(node).restore(as, records(item).iterator());
+    }
+
+    public List<byte[]> records(String item) {
+        return Objects.requireNonNull(items.get(item), item);
     }
 
     @Override
@@ -71,9 +80,12 @@ public final class MemoryBackup implements BackupSource.Items {
 
         @Override
         public void writeImmutable(String identity, Consumer<BackupSource.Records> content) {
-            Writer section = new Writer(identity);
-            content.accept(section);
-            records.addAll(section.records);
+            if (!sections.containsKey(identity)) {
+                Writer section = new Writer(identity);
+                content.accept(section);
+                sections.put(identity, section.records);
+            }
+            records.addAll(sections.get(identity));
         }
 
         @Override

@@ -85,12 +85,25 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
                 LongStream.rangeClosed(segmentNumber(backup.firstSegment()), last)
                         .allMatch(numbers::contains),
                 "The WAL archive of " + database + " has a gap.");
+        objects.catchUp();
         Stream.of(
                         IntStream.range(0, backup.parts()).mapToObj(number -> part(backup.id(), number)),
                         list(HISTORY).stream().map(HISTORY::concat),
                         segments.stream().map(WAL::concat))
                 .flatMap(names -> names)
-                .forEach(name -> out.writeImmutable(key(name), file -> export(name, file)));
+                .forEach(name -> out.writeImmutable(identity(name), file -> export(name, file)));
+    }
+
+    /** The name is not enough: after all machines were reverted, other WAL is written under the same names. */
+    private String identity(String name) {
+        return key(name) + " "
+                + objects.find(Buckets.SYSTEM, key(name))
+                        .orElseThrow(() -> expired(name))
+                        .etag();
+    }
+
+    private Refusal expired(String name) {
+        return new Refusal(key(name) + " expired during the backup.");
     }
 
     private static long segmentNumber(String file) {
@@ -98,7 +111,7 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
     }
 
     private void export(String name, BackupSource.Records out) {
-        byte[] content = get(name).orElseThrow(() -> new Refusal(key(name) + " expired during the backup."));
+        byte[] content = get(name).orElseThrow(() -> expired(name));
         out.write(Bytes.utf8(name).array());
         for (int at = 0; at < content.length; at += RECORD_BYTES) {
             out.write(Arrays.copyOfRange(content, at, Math.min(content.length, at + RECORD_BYTES)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.component.BackupSource;
 import meridian.files.FilesComponent;
 import meridian.postgres.catalog.Backup;
 import meridian.spaces.SpacesComponent;
@@ -49,6 +50,22 @@ class ArchiveTest {
 
         export(archive, "1/10000A0");
         assertThatThrownBy(() -> export(archive, "1/20000A0")).hasMessageContaining("has a gap");
+    }
+
+    /** A cluster whose machines were all reverted writes other WAL under the same names. */
+    @Test
+    void an_export_does_not_reuse_another_segment_of_the_same_name() {
+        Archive archive = archive("reverted", FIRST);
+        archive.put(Archive.part(BACKUP.id(), 0), new byte[1]);
+        MemoryBackup backups = new MemoryBackup("database");
+        archive.export(BACKUP, "0/FF0000A0", backups.begin("shop"));
+
+        archive.put(Archive.nameOf(FIRST), new byte[] {7});
+        BackupSource.Item second = backups.begin("shop");
+        archive.export(BACKUP, "0/FF0000A0", second);
+        second.finish("");
+
+        assertThat(backups.records("shop")).contains(new byte[] {7});
     }
 
     @Test
