@@ -41,7 +41,8 @@ import meridian.testkit.SeededRandomness;
  */
 public final class CacheWorkload implements Workload {
     private static final String DISK_FULL = "-MISCONF";
-    private static final Set<String> DISK_FAULTS = Set.of("diskfull", "eio", "powerloss-one", "powerloss-all");
+    private static final Set<String> DISK_FAULTS =
+            Set.of("diskfull", "overlap-diskfull", "eio", "powerloss-one", "powerloss-all");
     private static final Duration DISK_ALARM_MAX = Duration.ofSeconds(10);
     private static final int CLIENTS = 4;
     private static final int KEYS = 8;
