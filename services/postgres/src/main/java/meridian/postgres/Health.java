@@ -2,6 +2,7 @@ package meridian.postgres;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +54,29 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
     }
 
     Evidence evidence(Position committed) {
-        return new Evidence(
-                nodes(InstanceStatus::justStarted), nodes(status -> status.corruption() != null), committed);
+        Set<String> damaged = new HashSet<>(nodes(status -> status.corruption() != null));
+        Corruption ofPrimary = primary().map(InstanceStatus::corruption).orElse(null);
+        if (ofPrimary != null && !ofPrimary.witnesses().isEmpty()) {
+            // The others may be copies of the primary that have not found its damage yet.
+            statuses.keySet().stream()
+                    .filter(node -> !ofPrimary.witnesses().contains(node))
+                    .forEach(damaged::add);
+        }
+        return new Evidence(nodes(InstanceStatus::justStarted), damaged, committed);
+    }
+
+    /** Returns the replicas that have a position, but lack pages. */
+    Set<Replica> incomplete() {
+        Set<Replica> replicas = new HashSet<>();
+        for (InstanceStatus status : statuses.values()) {
+            Replica replica = status.report().replica();
+            if (replica != null
+                    && status.has(Corruption.Kind.INCOMPLETE)
+                    && status.report().position().isKnown()) {
+                replicas.add(replica);
+            }
+        }
+        return replicas;
     }
 
     private Set<String> nodes(Predicate<InstanceStatus> wanted) {

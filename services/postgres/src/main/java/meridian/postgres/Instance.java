@@ -169,7 +169,7 @@ final class Instance implements AutoCloseable {
 
     void acceptLoss() {
         data.flushed().forget();
-        integrity.reset();
+        integrity.acceptLoss(database);
         if (unusable != null) {
             unusable = null;
             restart();
@@ -373,7 +373,10 @@ final class Instance implements AutoCloseable {
      */
     private boolean needsClone() {
         Topology topology = database.topology();
-        if (!topology.elected() || topology.isPrimaryOn(site.node().name())) {
+        if (!topology.elected()) {
+            return false;
+        }
+        if (topology.isPrimaryOn(site.node().name())) {
             rebuildRequested = false;
             return false;
         }
@@ -405,6 +408,7 @@ final class Instance implements AutoCloseable {
     private Run started(Map<String, String> parameters) {
         if (run == null) {
             announce("starting");
+            integrity.beforeStart();
             // A failure of the crash recovery counts as well.
             crashes++;
             run = new Run(
@@ -478,7 +482,7 @@ final class Instance implements AutoCloseable {
             }
             rebuildRequested = false;
             unusable = null;
-            integrity.reset();
+            integrity.replaced();
             isFreshCopy = true;
         }
     }
@@ -554,8 +558,7 @@ final class Instance implements AutoCloseable {
             // A write to a shortened table would overwrite the standbys' pages. They may have to catch up for the
             // check.
             admission.servePrimary(report.epoch(), false);
-            integrity.checkBeforeServing(database, true);
-            current.checked = true;
+            current.checked = integrity.checkBeforeServing(database, true);
         }
         caughtUp = true;
         boolean incomplete = integrity
@@ -565,8 +568,8 @@ final class Instance implements AutoCloseable {
         // Then it may have been deposed without knowing, and its clients would read old data.
         boolean isolated = !database.topology().target().isMetBy(report.caughtUp())
                 && node.store().group().leader().isEmpty();
-        admission.servePrimary(report.epoch(), !isolated && !incomplete);
-        publishServing(report, "primary");
+        admission.servePrimary(report.epoch(), current.checked && !isolated && !incomplete);
+        publishServing(report, current.checked ? "primary" : "primary, comparing its files with the others");
     }
 
     private void publishServing(Report report, String activity) {
@@ -632,8 +635,7 @@ final class Instance implements AutoCloseable {
         Report report = standby.follow(database, self());
         if (report.role() == Report.Role.STANDBY) {
             if (!current.checked) {
-                integrity.checkBeforeServing(database, false);
-                current.checked = true;
+                current.checked = integrity.checkBeforeServing(database, false);
             }
             caughtUp = caughtUp || standby.lag().isPresent();
             checkServer();

@@ -2,9 +2,12 @@ package meridian.postgres;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
@@ -13,6 +16,7 @@ import meridian.base.Ticker;
 import meridian.cluster.Job;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Position;
+import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Report;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.DivergedWal;
@@ -36,6 +40,12 @@ final class Integrity implements AutoCloseable {
     /** How long pages are read while clients wait. */
     private static final Duration BEFORE_SERVING = Duration.ofMillis(250);
 
+    /** The same for files that this node has not checked since it has started or copied them. */
+    private static final Duration BEFORE_FIRST_SERVING = Duration.ofSeconds(5);
+
+    /** If one replica agrees, clients wait this long for another that is behind, and may know of missing pages. */
+    private static final Duration UNDECIDED_MAX = Duration.ofSeconds(30);
+
     private static final Duration BEFORE_SWITCHOVER = Duration.ofSeconds(10);
     private static final long BYTES_PER_SECOND = 32 << 20;
 
@@ -51,6 +61,14 @@ final class Integrity implements AutoCloseable {
     private volatile OptionalLong pagesChecked = OptionalLong.empty();
     private long sizesChecked;
 
+    /** The epoch in which the server is being checked before it serves; 0 at other times. */
+    private volatile long checkingEpoch;
+
+    private OptionalLong undecidedSince = OptionalLong.empty();
+
+    /** The replicas whose pages the operator has given up in favor of this one. */
+    private volatile Set<Replica> overruled = Set.of();
+
     Integrity(Instances host, Database first, DataDirectory data, Supplier<Report> report) {
         this.host = host;
         this.ticker = host.node().environment().ticker();
@@ -65,9 +83,21 @@ final class Integrity implements AutoCloseable {
         return Optional.ofNullable(corruption);
     }
 
-    /** Forgets the damage, because the replica was replaced or the operator has accepted it. */
-    void reset() {
+    /** Notes that the files are a new copy. It has all the damage of its source, so it is checked at once. */
+    void replaced() {
         corruption = null;
+        pagesChecked = OptionalLong.empty();
+    }
+
+    /** Forgets the damage, and no longer compares the files with those of the other damaged replicas. */
+    void acceptLoss(Database database) {
+        overruled = new Health(database, host.peers().survey(database)).incomplete();
+        corruption = null;
+    }
+
+    void beforeStart() {
+        undecidedSince = OptionalLong.empty();
+        verifier.beforeRecovery();
     }
 
     /** Asks for a check of all pages, because the server has logged a failed read. */
@@ -76,19 +106,37 @@ final class Integrity implements AutoCloseable {
         job.trigger();
     }
 
-    /** Checks as much as it can quickly, before a server that has started or was promoted gets clients. */
-    void checkBeforeServing(Database database, boolean primary) {
+    /**
+     * Checks as much as it can quickly, before a server that has started or was promoted gets clients.
+     *
+     * @return false if pages may be missing. Clients have to wait, and the check has to be repeated
+     */
+    boolean checkBeforeServing(Database database, boolean primary) {
+        checkingEpoch = database.topology().epoch();
         try {
-            Verifier.Result result = check(database, within(BEFORE_SERVING), primary);
+            Verifier.Result result =
+                    check(database, within(pagesChecked.isEmpty() ? BEFORE_FIRST_SERVING : BEFORE_SERVING), primary);
             result.missing().ifPresent(this::found);
             if (!result.unconfirmed().isEmpty()) {
+                suspect();
+            }
+            if (result.undecided()) {
+                undecidedSince = OptionalLong.of(undecidedSince.orElse(ticker.nanos()));
+                if (result.peers() == 0
+                        || ticker.since(undecidedSince.getAsLong()).compareTo(UNDECIDED_MAX) < 0) {
+                    return false;
+                }
                 suspect();
             }
         } catch (PostgresException | UncheckedIOException e) {
             // A database's admins can make the check fail, and that must not keep the server from serving.
             LOG.warn("Failed to check the files of database {} before it serves: {}", first.name(), e.getMessage());
             suspect();
+        } finally {
+            checkingEpoch = 0;
         }
+        undecidedSince = OptionalLong.empty();
+        return true;
     }
 
     /** Returns why a standby should not become the primary; empty if there is no reason. */
@@ -100,8 +148,21 @@ final class Integrity implements AutoCloseable {
 
     Verifier.Answer answer(Verifier.Question question) {
         Refusal.unless(data.identity().isPresent(), "the replica has no data");
+        return verifier.answer(question, position());
+    }
+
+    /** A replica has no role before its own check has ended, and that check may be waiting for the one that asks. */
+    private Position position() {
+        long epoch = checkingEpoch;
+        if (epoch != 0) {
+            try {
+                return new Position(epoch, verifier.lsn());
+            } catch (PostgresException _) {
+                return Position.UNKNOWN;
+            }
+        }
         Report own = report.get();
-        return verifier.answer(question, isServing(own) ? own.position() : Position.UNKNOWN);
+        return isServing(own) ? own.position() : Position.UNKNOWN;
     }
 
     private static boolean isServing(Report report) {
@@ -109,11 +170,23 @@ final class Integrity implements AutoCloseable {
     }
 
     private Verifier.Result check(Database database, LongPredicate proceed, boolean urgent) {
-        return verifier.check(
-                database.topology().epoch(),
-                proceed,
-                urgent,
-                question -> host.peers().compare(database, question));
+        return verifier.check(database.topology().epoch(), proceed, urgent, question -> compare(database, question));
+    }
+
+    private Map<String, Verifier.Answer> compare(Database database, Verifier.Question question) {
+        Set<String> ignored = new HashSet<>();
+        if (!overruled.isEmpty()) {
+            Map<String, InstanceStatus> statuses = host.peers().survey(database);
+            for (Replica replica : overruled) {
+                InstanceStatus now = statuses.get(replica.node());
+                if (now == null || replica.equals(now.report().replica())) {
+                    ignored.add(replica.node());
+                }
+            }
+        }
+        Map<String, Verifier.Answer> answers = host.peers().compare(database, question);
+        answers.keySet().removeAll(ignored);
+        return answers;
     }
 
     private LongPredicate within(Duration limit) {
@@ -183,7 +256,7 @@ final class Integrity implements AutoCloseable {
         } else if (known != null
                 && (known.kind() == Corruption.Kind.UNREADABLE
                         || result.peers() == database.hosts().size() - 1)) {
-            reset();
+            corruption = null;
         }
     }
 

@@ -135,6 +135,11 @@ final class SqlOperations {
         host.peers().acceptLoss(database, survivor.node());
         Topology forced = database.topology().forcedTo(survivor, database.spec().survival());
         Refusal.unless(catalog.replaceWithLoss(database, database.with(forced)), CHANGED);
+        for (Replica other : health.incomplete()) {
+            if (!other.equals(survivor)) {
+                host.peers().rebuild(database, other.node());
+            }
+        }
         return database.topology().epoch();
     }
 

@@ -4,9 +4,12 @@ import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Position;
@@ -157,6 +160,58 @@ class DamagedReplicaTest {
                 .isEqualTo("20000");
     }
 
+    /** Each replica can only prove its damage with the answer of one that is checking itself. */
+    @Test
+    void replicas_that_each_lack_half_of_another_table_serve_none_of_them_until_the_loss_is_accepted() {
+        List<String> tables = new ArrayList<>();
+        for (int node = 0; node < 3; node++) {
+            shop.query(primary, "CREATE TABLE t" + node + " AS SELECT generate_series(1, 20000) n");
+            tables.add(shop.query(primary, "SELECT pg_relation_filepath('t" + node + "')"));
+        }
+        fillTable();
+        shop.cluster.stop();
+        for (int node = 0; node < 3; node++) {
+            files(node).halve(tables.get(node));
+        }
+
+        shop.cluster.start();
+
+        String all = "SELECT (SELECT count(*) FROM t0) + (SELECT count(*) FROM t1) + (SELECT count(*) FROM t2)";
+        await(
+                "a primary",
+                () -> shop.health(0).statuses().values(),
+                statuses -> statuses.stream().anyMatch(status -> status.report().role() == Report.Role.PRIMARY));
+        assertThatThrownBy(() -> shop.query(0, all)).hasMessageContaining("is unavailable");
+        commands.until("sql show shop", "(?s)unavailable.*lacks page.*lacks page.*lacks page");
+
+        commands.done("sql switchover shop --accept-data-loss --to n1");
+
+        shop.ready();
+        for (int node = 0; node < 3; node++) {
+            int replica = node;
+            await(
+                    "t",
+                    () -> shop.onReplica(
+                            replica,
+                            id,
+                            "SELECT (SELECT count(*) FROM public.t0) < 20000 AND (SELECT count(*) FROM public.t1) = 20000"));
+        }
+    }
+
+    /** The recovery extends the table again, so it has its full size, but zeros in the middle. */
+    @Test
+    void a_crashed_primary_with_half_of_a_table_that_has_grown_since_does_not_serve_it() {
+        String table = fillTable();
+        shop.query(primary, "INSERT INTO t SELECT generate_series(20001, 25000)");
+        killAll();
+        files(primary).halve(table);
+
+        shop.cluster.start();
+
+        await("a primary", () -> shop.health(primary), Health::commits);
+        assertThat(shop.query(primary, "SELECT count(*) FROM t")).isEqualTo("25000");
+    }
+
     @Test
     void a_primary_with_a_damaged_page_hands_over_and_is_rebuilt() {
         List<Replica> before = shop.voters();
@@ -184,6 +239,37 @@ class DamagedReplicaTest {
         awaitNewCopy(before, primary);
         awaitNewCopy(before, standby);
         assertThat(count()).isEqualTo("20001");
+    }
+
+    @Test
+    void a_standby_that_needs_wal_which_is_damaged_on_the_primary_gets_a_new_copy() {
+        shop.cluster.stop(third);
+        Location commit = commitInTwoSegments();
+        files(primary).flipBit(commit.file, commit.offset);
+
+        shop.cluster.start();
+
+        assertThat(rows()).isEqualTo("1,2,3");
+        await("3", () -> shop.onReplica(third, id, "SELECT max(n) FROM public.t"));
+    }
+
+    @Test
+    void a_table_that_is_shortened_while_nobody_reads_it_is_found_by_the_scheduled_check() {
+        List<Replica> before = shop.voters();
+        shop.cluster.stop(standby);
+        Path config = shop.cluster.configFile(standby);
+        String settings = Bytes.wrap(Machine.disk().read(config)).toUtf8();
+        Machine.disk()
+                .replace(
+                        config,
+                        Bytes.utf8(settings.replaceFirst("failback-after: \"?1h\"?", "verify-every: 1s"))
+                                .array());
+        shop.cluster.start();
+        shop.ready();
+
+        files(standby).halve(fillTable());
+
+        awaitNewCopy(before, standby);
     }
 
     @Test

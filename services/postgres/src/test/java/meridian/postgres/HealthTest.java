@@ -14,6 +14,7 @@ import meridian.postgres.failover.Quorum;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Report;
 import meridian.postgres.failover.Topology;
+import meridian.postgres.verify.Corruption;
 import org.junit.jupiter.api.Test;
 
 /** A database on n1, n2 and n3, whose primary in epoch 5 is on n1. */
@@ -63,6 +64,15 @@ class HealthTest {
         assertThat(summary()).startsWith("UNAVAILABLE a failover needs the intact data of 2 of n1");
     }
 
+    @Test
+    void a_damaged_primary_hands_over_only_to_a_standby_that_has_what_it_lacks() {
+        Corruption lacking = new Corruption(Corruption.Kind.INCOMPLETE, "it lacks a page", List.of("n3"));
+        Report report = new Report(replica("n1"), 5, Report.Role.PRIMARY, END, 3, List.of("n2", "n3"), List.of());
+        statuses.put("n1", new InstanceStatus(report, "primary", "", "", 1, null, 0, false, null, lacking));
+
+        assertThat(health().evidence(END).damaged()).containsExactlyInAnyOrder("n1", "n2");
+    }
+
     private static Replica replica(String node) {
         return new Replica(node, "eu", node);
     }
@@ -77,12 +87,16 @@ class HealthTest {
         statuses.put(replica.node(), new InstanceStatus(report, "standby", error, "", 1, 0L, 0, false, null, null));
     }
 
-    private String summary() {
+    private Health health() {
         Quorum quorum = Quorum.of(NODES.stream().map(HealthTest::replica), Survival.ZONE);
         Topology topology = new Topology(5, true, replica("n1"), "", quorum, quorum, 3, null);
         Database database = new Database(
                 "shop", "shop-1", new Password("secret"), 17, null, Spec.usual("eu", Survival.ZONE), NODES, topology);
-        SqlApi.Status status = new Health(database, statuses).status(List.of(), List.of());
+        return new Health(database, statuses);
+    }
+
+    private String summary() {
+        SqlApi.Status status = health().status(List.of(), List.of());
         return status.state().name() + " " + status.reason();
     }
 }

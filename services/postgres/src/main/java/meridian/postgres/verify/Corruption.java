@@ -1,7 +1,17 @@
 package meridian.postgres.verify;
 
-/** Describes the damage that was found in a replica's files. */
-public record Corruption(Kind kind, String reason) {
+import java.util.List;
+
+/**
+ * Describes the damage that was found in a replica's files.
+ *
+ * @param witnesses the nodes that are known to have what this replica lacks
+ */
+public record Corruption(Kind kind, String reason, List<String> witnesses) {
+    public Corruption(Kind kind, String reason) {
+        this(kind, reason, List.of());
+    }
+
     public enum Kind {
         /** Queries that read the damaged part fail. */
         UNREADABLE,

@@ -46,7 +46,13 @@ public record DataFiles(Path directory, Disk disk) {
     }
 
     /** The pages that are all zeros, and those that have a wrong checksum or cannot be read. */
-    public record Scan(List<Pages> zero, List<Pages> invalid) {}
+    public record Scan(List<Pages> zero, List<Pages> invalid) {
+        Scan and(Scan other) {
+            return new Scan(
+                    Stream.concat(zero.stream(), other.zero.stream()).toList(),
+                    Stream.concat(invalid.stream(), other.invalid.stream()).toList());
+        }
+    }
 
     /** A relation, by the numbers in the name of its file. The database of a shared one is empty. */
     public record Relation(String database, String number) {
@@ -111,6 +117,17 @@ public record DataFiles(Path directory, Disk disk) {
                     return scan;
                 }
                 bytes += (long) Page.BYTES * inspect(new Pages(file.getKey(), first, PAGES_PER_READ), scan);
+            }
+        }
+        return scan;
+    }
+
+    /** Reads the pages beyond these earlier {@link #sizes}. */
+    public Scan scanGrowth(Map<String, Long> before) {
+        Scan scan = new Scan(new ArrayList<>(), new ArrayList<>());
+        for (Pages grown : beyond(before)) {
+            for (long done = 0; done < grown.count; done += PAGES_PER_READ) {
+                inspect(new Pages(grown.file, grown.first + done, grown.count - done), scan);
             }
         }
         return scan;

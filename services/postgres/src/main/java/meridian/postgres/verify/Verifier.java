@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -36,6 +38,9 @@ public final class Verifier {
 
     private final DataDirectory data;
     private final DataFiles files;
+
+    /** Empty unless a recovery has run since the last check with a result. */
+    private volatile Map<String, Long> sizesBeforeRecovery = Map.of();
 
     /**
      * What a replica lacks.
@@ -70,12 +75,24 @@ public final class Verifier {
     }
 
     /**
+     * Notes the sizes of the files before the server starts. Its recovery extends a shortened file with zeros, and the next check reads
+     * those pages whatever its limit is.
+     */
+    public void beforeRecovery() {
+        if (sizesBeforeRecovery.isEmpty()) {
+            sizesBeforeRecovery = files.sizes();
+        }
+    }
+
+    /**
      * The result of a check.
      *
      * @param unconfirmed pages with a wrong checksum, for {@link #confirm}
      * @param peers the number of replicas that have confirmed that nothing is missing
+     * @param undecided whether a replica has pages that this one lacks, but is too far behind to prove that they are missing
      */
-    public record Result(Optional<Corruption> missing, List<DataFiles.Pages> unconfirmed, int peers) {}
+    public record Result(
+            Optional<Corruption> missing, List<DataFiles.Pages> unconfirmed, int peers, boolean undecided) {}
 
     /**
      * Reads pages, and compares the files with those of the other replicas.
@@ -87,9 +104,19 @@ public final class Verifier {
             long epoch, LongPredicate proceed, boolean urgent, Function<Question, Map<String, Answer>> peers) {
         Checkpoint checkpoint = checkpoint();
         DataFiles.Scan scan = files.scan(proceed);
-        Result first = compare(epoch, checkpoint, scan, urgent, peers);
-        // A truncation may have been under way on one of the two.
-        return first.missing.isEmpty() ? first : compare(epoch, checkpoint, scan, urgent, peers);
+        Map<String, Long> before = sizesBeforeRecovery;
+        if (!before.isEmpty()) {
+            scan = files.scanGrowth(before).and(scan);
+        }
+        Result result = compare(epoch, checkpoint, scan, urgent, peers);
+        if (result.missing.isPresent()) {
+            // A truncation may have been under way on one of the two.
+            result = compare(epoch, checkpoint, scan, urgent, peers);
+        }
+        if (!result.undecided) {
+            sizesBeforeRecovery = Map.of();
+        }
+        return result;
     }
 
     private Result compare(
@@ -102,22 +129,30 @@ public final class Verifier {
         Question question =
                 new Question(files.sizes(), before, scan.zero(), checkpoint.redo, checkpoint.oldestTransaction, urgent);
         Position after = new Position(epoch, lsn());
-        List<Corruption> proven = new ArrayList<>();
+        SortedMap<String, String> proven = new TreeMap<>();
         Set<String> agreeing = new HashSet<>();
-        Poll.until(CATCH_UP_TIMEOUT, () -> {
+        boolean decided = Poll.until(CATCH_UP_TIMEOUT, () -> {
             Map<String, Answer> answers = peers.apply(question);
             answers.forEach((node, answer) -> {
                 Optional<String> lacking = lacking(answer);
                 if (lacking.isEmpty()) {
                     agreeing.add(node);
                 } else if (!answer.position.isBefore(after)) {
-                    proven.add(new Corruption(
-                            Corruption.Kind.INCOMPLETE, "it lacks " + lacking.get() + ", which " + node + " has"));
+                    proven.put(node, lacking.get());
                 }
             });
             return !proven.isEmpty() || agreeing.containsAll(answers.keySet());
         });
-        return new Result(proven.stream().findFirst(), scan.invalid(), agreeing.size());
+        return new Result(corruption(proven), scan.invalid(), agreeing.size(), !decided);
+    }
+
+    /** @param proven what this replica lacks, by the node that has it */
+    private static Optional<Corruption> corruption(SortedMap<String, String> proven) {
+        if (proven.isEmpty()) {
+            return Optional.empty();
+        }
+        String reason = "it lacks " + proven.firstEntry().getValue() + ", which " + proven.firstKey() + " has";
+        return Optional.of(new Corruption(Corruption.Kind.INCOMPLETE, reason, List.copyOf(proven.keySet())));
     }
 
     private Optional<String> lacking(Answer answer) {
@@ -220,7 +255,8 @@ public final class Verifier {
                 Integer.parseUnsignedInt(active.equals("0") ? next.substring(next.indexOf(':') + 1) : active));
     }
 
-    private long lsn() {
+    /** Returns how far the server has flushed the WAL, or replayed it if it is a standby. */
+    public long lsn() {
         return Position.parseLsn(query(
                         "postgres",
                         "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END")
