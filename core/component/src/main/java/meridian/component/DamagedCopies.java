@@ -32,11 +32,12 @@ public final class DamagedCopies implements RunningComponent {
 
     /** This advice is shown to the operator while a damaged copy waits for healthy ones. */
     public static final String WAITING = "Its files are kept, and it is rebuilt as soon as a majority of the copies"
-            + " serves without it. Start the other nodes. If there is no such majority, restore a backup.";
+            + " serves without it. Start the other nodes. If there is no such majority, see \"Data corruption\" in the reference of failures.";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedCopies.class);
     private static final Duration KEPT = Duration.ofHours(1);
     private static final String NOTE = ".txt";
+    private static final String REPAIRED_LINE = "It was repaired.\n";
 
     private final NodeId self;
     private final Disk disk;
@@ -60,7 +61,9 @@ public final class DamagedCopies implements RunningComponent {
         for (Path note : disk.list(folder)) {
             String[] resourceAndReason = Bytes.wrap(disk.read(note)).toUtf8().split("\n", 2);
             if (resourceAndReason.length == 2 && note.equals(noteOf(resourceAndReason[0]))) {
-                copies.put(resourceAndReason[0], new Copy(Phase.REBUILDING, resourceAndReason[1].strip(), "", 0));
+                Phase phase = resourceAndReason[1].endsWith(REPAIRED_LINE) ? Phase.REPAIRED : Phase.REBUILDING;
+                String reason = resourceAndReason[1].replace(REPAIRED_LINE, "").strip();
+                copies.put(resourceAndReason[0], new Copy(phase, reason, "", ticker.nanos()));
             }
         }
     }
@@ -85,11 +88,13 @@ public final class DamagedCopies implements RunningComponent {
             return;
         }
         LOG.error("{} does not serve its copy of {}: {}. {}", self, resource, reason, advice);
+        writeNote(resource, reason + "\n");
+    }
+
+    private void writeNote(String resource, String text) {
         try {
             disk.createPrivateFolder(folder);
-            disk.replace(
-                    noteOf(resource),
-                    Bytes.utf8(resource + "\n" + reason + "\n").array());
+            disk.replace(noteOf(resource), Bytes.utf8(resource + "\n" + text).array());
         } catch (UncheckedIOException e) {
             LOG.warn("Failed to write {}: {}", noteOf(resource), e.getMessage());
         }
@@ -125,7 +130,9 @@ public final class DamagedCopies implements RunningComponent {
 
     /** Notes that this node has a complete copy. It has no effect unless the copy was damaged. */
     public void repaired(String resource) {
-        if (awaitsRepair(resource)) {
+        Copy copy = copies.get(resource);
+        if (copy != null && copy.phase != Phase.REPAIRED) {
+            writeNote(resource, copy.reason + "\n" + REPAIRED_LINE);
             LOG.info("The copy of {} on {} is complete again", resource, self);
             enter(resource, Phase.REPAIRED);
         }

@@ -30,6 +30,18 @@ class DamagedCopiesTest {
     }
 
     @Test
+    void a_repaired_copy_is_still_whole_after_a_restart() {
+        DamagedCopies before = start();
+        setAside(before, "file");
+        before.repaired("group 1");
+
+        DamagedCopies after = start();
+
+        assertThat(after.awaitsRepair("group 1")).isFalse();
+        assertThat(after.status().orElseThrow().problems().getFirst().text()).contains("Cause: a bit has changed. ");
+    }
+
+    @Test
     void only_the_last_copy_is_kept_and_only_until_an_hour_after_the_repair() {
         setAside(start(), "first");
         setAside(start(), "second");
