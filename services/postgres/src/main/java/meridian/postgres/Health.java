@@ -97,6 +97,10 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
         return database.topology().target().isMetBy(others);
     }
 
+    boolean primaryLacksData() {
+        return primary().filter(found -> found.has(Corruption.Kind.INCOMPLETE)).isPresent();
+    }
+
     /** The nodes of the voters that stream the primary's newest WAL. */
     List<String> standbys() {
         List<String> ids = primary().map(found -> found.report().caughtUp()).orElse(List.of());
@@ -214,9 +218,17 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                 .orElse(Position.UNKNOWN);
     }
 
+    private String remedy() {
+        return nodes(status -> status.corruption() != null).size() * 2
+                        > database.hosts().size()
+                ? ". Restore a backup, or continue with one replica: meridian sql switchover " + database.name()
+                        + " --to NODE --accept-data-loss"
+                : "";
+    }
+
     private String reason() {
         return state() == SqlApi.State.UNAVAILABLE
-                ? cause() + failure().map(error -> "; " + error).orElse("")
+                ? cause() + failure().map(error -> "; " + error).orElse("") + remedy()
                 : failure().orElse("");
     }
 

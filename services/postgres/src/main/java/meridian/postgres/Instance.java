@@ -470,6 +470,9 @@ final class Instance implements AutoCloseable {
         if (host.peers()
                 .offer(database, new Position(database.topology().epoch(), 0))
                 .isPresent()) {
+            Refusal.unless(
+                    !new Health(database, host.peers().survey(database)).primaryLacksData(),
+                    "it is not replaced while the primary is damaged");
             stop(Duration.ZERO);
             announce("cloning");
             Refusal.unless(!node.diskAlarm().wasAtReserve(), "the disk is full, except for node.disk-reserve");

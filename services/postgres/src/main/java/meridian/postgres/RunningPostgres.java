@@ -194,7 +194,8 @@ final class RunningPostgres implements RunningComponent {
         ComponentStatus status = state(details).withDetails(details);
         if (count(SqlApi.State.UNAVAILABLE) > 0) {
             status = status.with(listed(Problem.critical(
-                    "A PostgreSQL database is unavailable", "It has no primary, or too few standbys to commit.")));
+                    "A PostgreSQL database is unavailable",
+                    "It has no intact primary, or too few standbys to commit.")));
         }
         if (local.stream().anyMatch(each -> !each.error().isEmpty())) {
             status = status.with(listed(Problem.warning(

@@ -148,6 +148,9 @@ final class SqlOperations {
         String node = nodeOf(target);
         Refusal.unless(database.topology().elected(), "The database has no primary to copy.");
         Refusal.unless(!database.topology().isPrimaryOn(node), node + " is the primary: switch over first.");
+        Refusal.unless(
+                !provisioning.health(target.name()).primaryLacksData(),
+                "The primary is damaged, so its copy would be too.");
         return host.peers().rebuild(database, node);
     }
 

@@ -183,6 +183,9 @@ class DamagedReplicaTest {
                 statuses -> statuses.stream().anyMatch(status -> status.report().role() == Report.Role.PRIMARY));
         assertThatThrownBy(() -> shop.query(0, all)).hasMessageContaining("is unavailable");
         commands.until("sql show shop", "(?s)unavailable.*lacks page.*lacks page.*lacks page");
+        assertThat(commands.done("sql list")).contains("--accept-data-loss");
+        String other = "n" + (shop.health(0).database().topology().isPrimaryOn("n1") ? 2 : 1);
+        assertThat(commands.fails("sql rebuild shop " + other)).contains("The primary is damaged");
 
         commands.done("sql switchover shop --accept-data-loss --to n1");
 
