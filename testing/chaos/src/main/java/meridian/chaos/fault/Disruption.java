@@ -58,7 +58,8 @@ interface Disruption {
             node.start();
             Threads.sleep(scene.hold());
         }
-        return new Begun(Kill.ids(restarted) + " restarted in turn", () -> {});
+        return new Begun(
+                restarted.isEmpty() ? "no node left to restart" : Kill.ids(restarted) + " restarted in turn", () -> {});
     }
 
     static Begun moveLeaders(FaultContext scene) {

@@ -32,8 +32,9 @@ record RegistryChecker(
     /** Faults that leave every node running and connected to a majority. */
     private static final Pattern TOLERATED = Pattern.compile("sustained.*|loss|cut-pair|oneway|slowlink");
 
-    /** Faults that cut a whole region off, with its instances. */
-    private static final Set<String> ISOLATING = Set.of("cut-leader", "cut-learner", "region-cut", "region-oneway");
+    /** Faults that may cut a whole region off, with its instances. */
+    private static final Pattern ISOLATING =
+            Pattern.compile("cut-leader|cut-learner|region-cut|region-oneway|overlap-.*");
 
     /** @param sent when the request began */
     record Lookup(Duration sent, String source, Set<Integer> listed) {}
@@ -44,7 +45,8 @@ record RegistryChecker(
     List<Finding> check() {
         List<Lookup> missing = lookups.stream()
                 .filter(lookup -> !lookup.listed.containsAll(healthy))
-                .filter(lookup -> during(lookup.sent, lookup.sent).noneMatch(fault -> ISOLATING.contains(fault.name())))
+                .filter(lookup -> during(lookup.sent, lookup.sent)
+                        .noneMatch(fault -> ISOLATING.matcher(fault.name()).matches()))
                 .toList();
         List<Verdict> wrong = verdicts.stream()
                 .filter(verdict -> during(verdict.at, verdict.at).noneMatch(fault -> explains(fault, verdict)))
