@@ -205,6 +205,7 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(RaftConfig.commitFile(path.resolve(RAFT)));
         disk.delete(path.resolve(DefaultSpaceRepair.MARKER));
         disk.delete(path.resolve(DamagedCopies.NAME));
+        disk.delete(path.resolve(RevertedDisks.NAME));
         disk.delete(restoring(path));
         disk.delete(path.resolve(DUPLICATE));
         disk.delete(path.resolve(PendingRestore.FILE));

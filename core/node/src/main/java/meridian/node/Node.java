@@ -278,6 +278,11 @@ public final class Node implements AutoCloseable {
                 config.node().data());
         add(Quarantine.NAME, quarantine);
         add(DamagedCopies.NAME, copies);
+        Jobs exchanges = contextOf(RevertedDisks.NAME).jobs();
+        add(
+                RevertedDisks.NAME,
+                new RevertedDisks(cluster, exchanges, ports, config.node().data()));
+        keep(exchanges);
         keep(contextOf(DamagedCopies.NAME).jobs()).every("expire", Duration.ofMinutes(1), copies::expire);
         replicated.complete(new ComponentContext.Replicated(
                 cluster,
