@@ -55,8 +55,10 @@ public final class Server implements Supervisor.Program {
         CONSISTENT("startup: LOG: +consistent recovery state reached"),
         REPLAYED_LOCAL_WAL("startup: LOG: +waiting for WAL to become available"),
         LACKS_WAL("walreceiver: FATAL: .* has already been removed"),
-        /** A server restarts its WAL receiver after an invalid record. */
-        REJECTED_WAL("walreceiver: FATAL: +(terminating walreceiver|could not receive data from WAL stream: ERROR)"),
+        STREAM_FAILED("walreceiver: FATAL: +could not receive data from WAL stream: ERROR"),
+        /** A server logs this once at the end of its own WAL, and at each attempt if it has received the record. */
+        INVALID_RECORD(
+                "startup: LOG: +(incorrect|invalid|record with|unexpected|out-of-sequence|there is no contrecord)"),
         DAMAGED_FILE(
                 ".*(page verification failed|checksum verification failed|invalid page in block|could not read block|could not open file|could not access status of transaction)");
 

@@ -109,11 +109,16 @@ public final class Standby {
 
     /** Whether the primary has removed WAL that this server needs, or has only a damaged copy of it. */
     public boolean lacksWal() {
-        lacksWal = lacksWal
-                || server.has(Server.Event.LACKS_WAL)
-                || ((server.takeHint(Server.Event.LACKS_WAL) || server.takeHint(Server.Event.REJECTED_WAL))
-                        && waitsInVain());
+        lacksWal = lacksWal || server.has(Server.Event.LACKS_WAL) || (hasFailedToFollow() && waitsInVain());
         return lacksWal;
+    }
+
+    private boolean hasFailedToFollow() {
+        return server.takeHint(Server.Event.LACKS_WAL)
+                || server.takeHint(Server.Event.STREAM_FAILED)
+                || (server.takeHint(Server.Event.INVALID_RECORD)
+                        && isConsistent()
+                        && server.sql().holds("coalesce(pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn(), false)"));
     }
 
     private boolean waitsInVain() {
