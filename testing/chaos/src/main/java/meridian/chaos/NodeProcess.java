@@ -29,6 +29,7 @@ public final class NodeProcess {
     private final Site site;
     private @Nullable Process process;
     private boolean old;
+    private boolean downgraded;
     private boolean paused;
     private boolean reported;
 
@@ -72,6 +73,11 @@ public final class NodeProcess {
     /** Takes effect at its next start. */
     public synchronized void useOldVersion(boolean use) {
         old = use;
+        downgraded |= use;
+    }
+
+    public synchronized boolean wasDowngraded() {
+        return downgraded;
     }
 
     /** Returns whether it is running, and has started all its components. */

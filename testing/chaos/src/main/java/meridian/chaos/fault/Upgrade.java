@@ -8,12 +8,11 @@ import meridian.command.ApiCall;
 import meridian.node.ClusterApi;
 
 /**
- * One step of a rolling upgrade: a node changes to the new version, or goes back. Once all run the new version the upgrade is finished,
- * and further steps only restart the nodes.
+ * One step of a rolling upgrade. Before the last node changes to the new version, another goes back once. When all run the new version
+ * the upgrade is finished, and further steps only restart the nodes.
  */
 record Upgrade() implements Disruption {
     private static final Duration FINISH_MAX = Duration.ofSeconds(20);
-    private static final double CHANCE_TO_GO_BACK = 0.25;
 
     @Override
     public Begun begin(FaultContext scene) {
@@ -27,7 +26,7 @@ record Upgrade() implements Disruption {
                     "the upgrade finished at feature level " + level + "; " + restart.description(), restart.end());
         }
         List<NodeProcess> upgraded = scene.without(old);
-        boolean goesBack = !upgraded.isEmpty() && scene.randomness().chance(CHANCE_TO_GO_BACK);
+        boolean goesBack = old.size() == 1 && scene.nodes().stream().noneMatch(NodeProcess::wasDowngraded);
         NodeProcess node = scene.randomness().pick(goesBack ? upgraded : old);
         node.stop();
         node.useOldVersion(goesBack);
