@@ -32,7 +32,8 @@ public final class DamagedCopies implements RunningComponent {
 
     /** This advice is shown to the operator while a damaged copy waits for healthy ones. */
     public static final String WAITING = "Its files are kept, and it is rebuilt as soon as a majority of the copies"
-            + " serves without it. Start the other nodes. If there is no such majority, see \"Data corruption\" in the reference of failures.";
+            + " serves without it. Start the other nodes. If there is no such majority, restore a backup, or see"
+            + " \"Data corruption\" in the reference of failures.";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedCopies.class);
     private static final Duration KEPT = Duration.ofHours(1);
