@@ -18,7 +18,7 @@ public final class SystemErrors {
 
     /** Returns whether the disk has failed to read the data, as with a bad sector. */
     public static boolean isFailedRead(UncheckedIOException failure) {
-        return String.valueOf(failure.getCause().getMessage()).contains("Input/output error");
+        return String.valueOf(failure.getCause()).contains("Input/output error");
     }
 
     /** Returns whether the failure says nothing about the data, as after a full disk or an interrupt. */
