@@ -15,6 +15,9 @@ public final class ChildCommand {
             exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
             """;
 
+    /** Takes the node's process id and the command. If the node has died before the signal was requested, none would ever arrive. */
+    private static final String IF_NODE_LIVES = "[ $PPID = $1 ] && shift && exec \"$@\"";
+
     private ChildCommand() {}
 
     /**
@@ -25,7 +28,9 @@ public final class ChildCommand {
      * @param user empty for the node's own
      */
     public static List<String> signalled(String signal, Optional<String> user, List<String> command) {
-        return asUser(user, List.of("--pdeathsig", signal), command);
+        String node = Long.toString(ProcessHandle.current().pid());
+        return asUser(
+                user, List.of("--pdeathsig", signal), join(List.of("sh", "-c", IF_NODE_LIVES, "sh", node), command));
     }
 
     /**
