@@ -22,6 +22,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,12 @@ class DamagedServerTest {
 
     private final DamageTrial trial =
             new DamageTrial(servers.cluster, new Znodes(), Seeds.requested().orElse(1L));
+
+    /** A node that starts late joins without a vote, and the trials need three voters. */
+    @BeforeEach
+    void awaitAllVoters() {
+        servers.commands.until("status", "3 of 3 voters up");
+    }
 
     private final class Znodes implements DamageTrial.Resource {
         @Override
