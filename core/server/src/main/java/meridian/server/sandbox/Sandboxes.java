@@ -1,7 +1,9 @@
 package meridian.server.sandbox;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +64,10 @@ public final class Sandboxes implements AutoCloseable {
 
     /** Holds the kernel's features and limits, which are read once for all nodes in this JVM. */
     private static final class Kernel {
+        static final long MEMORY_BYTES = IS_SUPPORTED
+                ? ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize()
+                : 0;
+
         static final Landlock LANDLOCK = IS_SUPPORTED ? Landlock.ofKernel() : new Landlock(0);
         static final Cgroups CGROUPS = Cgroups.find(
                 Path.of("/sys/fs/cgroup"),
@@ -80,9 +86,6 @@ public final class Sandboxes implements AutoCloseable {
                         .min()
                         .orElse(Integer.MAX_VALUE)
                 / 2;
-
-        static final long MEMORY_BYTES =
-                ProcessTable.kibibytes(ProcessTable.read(Path.of("/proc/meminfo")), "MemTotal:") << 10;
 
         private Kernel() {}
     }
@@ -112,7 +115,7 @@ public final class Sandboxes implements AutoCloseable {
         return new Sandbox(this, folder.resolve(name.replaceAll("[^\\w.-]", "_") + "-" + Long.toHexString(mark)), mark);
     }
 
-    /** Returns the memory of the machine; 0 on other systems than Linux. */
+    /** Returns the memory of the machine, or the lower limit of the container or service; 0 on other systems than Linux. */
     public static long machineMemoryBytes() {
         return Kernel.MEMORY_BYTES;
     }
