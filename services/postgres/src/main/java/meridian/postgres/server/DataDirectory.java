@@ -40,6 +40,16 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final String SINGLE_USER =
             "postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0";
+
+    /**
+     * PostgreSQL takes a lock file for valid if any process or thread of its user has the id in it, which is likely after a reboot. A
+     * server that still runs has the data directory as its working directory.
+     */
+    private static final String REMOVE_STALE_LOCKS = """
+            for lock in $PGDATA/postmaster.pid $HOME/.s.PGSQL.5432.lock; do
+              [ ! -f $lock ] || [ "/proc/$(head -n 1 $lock | tr -cd 0-9)/cwd" -ef $PGDATA ] || rm -f $lock
+            done""";
+
     private static final Rpc.Codec<Identity> JSON = Rpc.Codec.json(Identity.class);
 
     /** Leaves room for the socket's name within the kernel's limit. */
@@ -87,7 +97,10 @@ public final class DataDirectory implements AutoCloseable {
         Disk disk = machine.disk();
         disk.createPrivateFolder(folder);
         shell.grant(folder);
-        shell.pipeUnconfined(process -> write(process, "*:*:*:*:" + password.text() + "\n"), "cat >$HOME/passfile");
+        // Kubernetes gives a pod's fsGroup access to all files. PostgreSQL and libpq refuse these two then.
+        shell.pipeUnconfined(
+                process -> write(process, "*:*:*:*:" + password.text() + "\n"),
+                "cat >$HOME/passfile; chmod 600 $HOME/passfile; [ ! -d $PGDATA ] || chmod go= $PGDATA");
         this.flushed = new FlushedPosition(Path.of(folder + ".flushed"), disk);
         this.identity = hasIdentityFile() ? decode(disk.read(identityFile(folder))) : Optional.empty();
         this.shortcut = Optional.of(this.folder)
@@ -280,7 +293,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     Map<String, String> prepare(Map<String, String> parameters) {
         timelines.deleteTrailingPlaceholders();
-        shell.runUnconfined(": >$PGDATA/standby.signal; sync $PGDATA");
+        shell.runUnconfined(REMOVE_STALE_LOCKS + "; : >$PGDATA/standby.signal; sync $PGDATA");
         return higher(control(), parameters);
     }
 
@@ -324,8 +337,7 @@ public final class DataDirectory implements AutoCloseable {
                 printf %s "$1" >$folder/postgresql.conf
                 mkdir $folder/global; cp $PGDATA/PG_VERSION $folder; cp $PGDATA/global/pg_control $folder/global
                 mebibytes=$(postgres -C shared_memory_size -D $folder)
-                read -r _ kibibytes _ </proc/meminfo
-                [ $mebibytes -le $((kibibytes / 2048)) ] || { echo "$mebibytes MiB of shared memory are more than half of the machine's" >&2; exit 1; }""", Parameters.format(parameters));
+                [ $mebibytes -le $2 ] || { echo "$mebibytes MiB of shared memory are more than half of the machine's" >&2; exit 1; }""", Parameters.format(parameters), Long.toString(Sandboxes.machineMemoryBytes() / 2 >> 20));
             return "";
         } catch (PostgresException e) {
             return String.valueOf(e.getMessage())
