@@ -19,7 +19,7 @@ case " $* " in
   # By default glibc has eight arenas for each processor. Each keeps several MiB of free memory, which no other one can use.
   *" --foreground "*)
     settings=node
-    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$(getconf _NPROCESSORS_ONLN)}"
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}"
     ;;
 esac
 [ $settings = tool ] || options="$options ${MERIDIAN_JAVA_OPTIONS-}"

@@ -62,6 +62,9 @@ public final class ChildJvm {
                 heapBytes > SERIAL_HEAP_BYTES_MAX ? "-XX:+UseG1GC" : "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+UseCompactObjectHeaders",
+                // Otherwise an AOT cache contains machine code for the processor that has made it.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTAdapterCaching",
                 // Standard output is the pipe to the node.
                 "-XX:+DisplayVMOutputToStderr",
                 "-Xlog:disable",
