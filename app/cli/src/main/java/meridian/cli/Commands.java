@@ -242,7 +242,8 @@ final class Commands implements Installation.Context {
         return List.of(
                 CommandEntry.of("init", () -> new CertCommand.Init()),
                 CommandEntry.of("node", () -> new CertCommand.Node()),
-                CommandEntry.of("client", () -> new CertCommand.Client()));
+                CommandEntry.of("client", () -> new CertCommand.Client()),
+                CommandEntry.of("renew", () -> new CertCommand.Renew()));
     }
 
     private List<CommandEntry> encryption() {

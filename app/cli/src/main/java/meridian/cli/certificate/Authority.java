@@ -10,6 +10,8 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -34,6 +36,8 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -65,8 +69,16 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
 
     public static Authority create(String name) {
-        KeyPair keys = newKeys();
-        X509v3CertificateBuilder builder = builder(name, keys.getPublic(), name, OWN_LIFE);
+        return selfSigned(name, newKeys());
+    }
+
+    /** Returns the same CA with a new certificate. What it has issued stays valid, since its name and its key are unchanged. */
+    Authority renewed() {
+        return selfSigned(commonName(certificate), new KeyPair(certificate.getPublicKey(), key));
+    }
+
+    private static Authority selfSigned(String name, KeyPair keys) {
+        X509v3CertificateBuilder builder = builder(name, keys.getPublic(), name, keys.getPublic(), OWN_LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -80,14 +92,18 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     static Authority read(Path folder, String name, Disk disk) {
         try {
             return new Authority(
-                    (X509Certificate) CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(disk.read(folder.resolve(name + ".crt")))),
+                    parse(disk.read(folder.resolve(name + ".crt"))),
                     KeyFactory.getInstance("EC")
                             .generatePrivate(
                                     new PKCS8EncodedKeySpec(unwrap(disk.read(folder.resolve(name + ".key"))))));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new Failure("The authority in " + folder + " cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    static X509Certificate parse(byte[] pem) throws CertificateException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
     }
 
     void write(Path folder, String name, Disk disk) {
@@ -101,7 +117,8 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
 
     X509Certificate certify(PublicKey subjectKey, String name, List<GeneralName> hosts, Purpose purpose) {
-        X509v3CertificateBuilder builder = builder(commonName(), subjectKey, name, LIFE);
+        X509v3CertificateBuilder builder =
+                builder(commonName(certificate), certificate.getPublicKey(), name, subjectKey, LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -116,7 +133,24 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         return sign(builder, key);
     }
 
-    private String commonName() {
+    boolean hasIssued(X509Certificate other) {
+        try {
+            other.verify(certificate.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    /** Returns a new certificate for the key, the name and the hosts of an old one. */
+    X509Certificate renew(X509Certificate old, Purpose purpose) throws CertificateEncodingException {
+        GeneralNames hosts = GeneralNames.fromExtensions(
+                new JcaX509CertificateHolder(old).getExtensions(), Extension.subjectAlternativeName);
+        return certify(
+                old.getPublicKey(), commonName(old), hosts == null ? List.of() : List.of(hosts.getNames()), purpose);
+    }
+
+    private static String commonName(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
     }
 
@@ -130,18 +164,28 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         }
     }
 
+    /** Strict clients, such as Python from 3.13 on, require the identifiers of both keys. */
     private static X509v3CertificateBuilder builder(
-            String issuer, PublicKey subjectKey, String subject, Duration life) {
+            String issuer, PublicKey issuerKey, String subject, PublicKey subjectKey, Duration life) {
         Instant now = Instant.ofEpochMilli(Machine.clock().unixMillis());
         BigInteger serial =
                 BigInteger.valueOf(Machine.randomness().nextLong() >>> 1).add(BigInteger.ONE);
-        return new JcaX509v3CertificateBuilder(
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 new X500NameBuilder().addRDN(BCStyle.CN, issuer).build(),
                 serial,
                 Date.from(now.minus(HEAD_START)),
                 Date.from(now.plus(life)),
                 new X500NameBuilder().addRDN(BCStyle.CN, subject).build(),
                 subjectKey);
+        try {
+            JcaX509ExtensionUtils keys = new JcaX509ExtensionUtils();
+            return builder.addExtension(
+                            Extension.subjectKeyIdentifier, false, keys.createSubjectKeyIdentifier(subjectKey))
+                    .addExtension(
+                            Extension.authorityKeyIdentifier, false, keys.createAuthorityKeyIdentifier(issuerKey));
+        } catch (GeneralSecurityException | CertIOException e) {
+            throw new IllegalStateException("every JDK can compute a key's identifier", e);
+        }
     }
 
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key) {

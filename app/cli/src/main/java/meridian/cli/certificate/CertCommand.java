@@ -69,6 +69,23 @@ public final class CertCommand {
     }
 
     @Command(
+            description = "Renews all certificates in the cluster's folder, including those of the CAs.",
+            footer = {
+                "",
+                "Keys, names and hosts stay the same, and the old certificates stay valid until they expire.",
+                "",
+                "Examples:",
+                "  meridian cert renew --data pki"
+            })
+    public static final class Renew extends LocalCommand implements Runnable {
+        @Override
+        public void run() {
+            Certificates.in(cluster.folder(), disk).renew().forEach(file -> screen.print("Renewed " + file));
+            screen.print("Copy them to the nodes and clients that use them. The nodes need no restart.");
+        }
+    }
+
+    @Command(
             description = "Issues a client certificate that authenticates as the user of that name.",
             footer = {"", "Examples:", "  meridian cert client anna"})
     public static final class Client extends LocalCommand implements Runnable {

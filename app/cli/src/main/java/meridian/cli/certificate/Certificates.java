@@ -2,8 +2,12 @@ package meridian.cli.certificate;
 
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import meridian.base.Disk;
@@ -88,6 +92,32 @@ public record Certificates(Path folder, Disk disk) {
 
     void issueClient(String name) {
         authority(CLIENTS).issue(folder, clientFile(require(name)), name, List.of(), Authority.Purpose.CLIENT, disk);
+    }
+
+    /** Replaces the certificates of both CAs and all in the folder that they have issued, and returns their files. No key changes. */
+    List<Path> renew() {
+        Authority nodes = authority(NODES).renewed();
+        Authority clients = authority(CLIENTS).renewed();
+        Map<Path, X509Certificate> renewed =
+                new TreeMap<>(Map.of(nodesAuthority(), nodes.certificate(), clientsAuthority(), clients.certificate()));
+        for (Path file : disk.list(folder)) {
+            if (!file.toString().endsWith(".crt") || renewed.containsKey(file)) {
+                continue;
+            }
+            try {
+                X509Certificate old = Authority.parse(disk.read(file));
+                if (nodes.hasIssued(old)) {
+                    renewed.put(file, nodes.renew(old, Authority.Purpose.NODE));
+                } else if (clients.hasIssued(old)) {
+                    renewed.put(file, clients.renew(old, Authority.Purpose.CLIENT));
+                }
+            } catch (CertificateException e) {
+                throw new Failure(
+                        file + " is not a certificate (" + e.getMessage() + "). Move it away; nothing was renewed.", e);
+            }
+        }
+        renewed.forEach((file, certificate) -> disk.replace(file, Authority.pem(certificate)));
+        return List.copyOf(renewed.keySet());
     }
 
     private Authority authority(String name) {

@@ -8,13 +8,25 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.PrivateKey;
 import java.security.SignatureException;
+import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.command.Failure;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +124,80 @@ class CertificatesTest {
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("../root");
         assertThatThrownBy(() -> certificates.issueNode("n/1", List.of())).isInstanceOf(Failure.class);
+    }
+
+    @Test
+    void each_certificate_identifies_the_key_of_its_ca() throws Exception {
+        assertIdentifiesItsCa("n1", "nodes-authority");
+        assertIdentifiesItsCa("client-anna", "clients-authority");
+    }
+
+    @Test
+    void renewing_keeps_keys_and_hosts_and_old_certificates_stay_valid() throws Exception {
+        removeKeyIdentifiers("n1");
+        removeKeyIdentifiers("nodes-authority");
+        X509Certificate oldCa = read(certificates.nodesAuthority());
+        X509Certificate old = read(certificates.certificate("n1"));
+        byte[] foreign = Authority.pem(Authority.create("another").certificate());
+        DISK.replace(certificates.certificate("foreign"), foreign);
+
+        assertThat(certificates.renew())
+                .map(file -> String.valueOf(file.getFileName()))
+                .containsExactly(
+                        "client-anna.crt", "client-root.crt", "clients-authority.crt", "n1.crt", "nodes-authority.crt");
+
+        X509Certificate renewed = read(certificates.certificate("n1"));
+        assertIdentifiesItsCa("n1", "nodes-authority");
+        assertIdentifiesItsCa("client-anna", "clients-authority");
+        assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
+        assertThat(renewed.getSubjectX500Principal()).isEqualTo(old.getSubjectX500Principal());
+        assertThat(List.copyOf(renewed.getSubjectAlternativeNames()))
+                .isEqualTo(List.copyOf(old.getSubjectAlternativeNames()));
+        assertThat(renewed.getExtendedKeyUsage()).isEqualTo(old.getExtendedKeyUsage());
+        validate(renewed, oldCa);
+        validate(old, read(certificates.nodesAuthority()));
+        assertThat(DISK.read(certificates.certificate("foreign"))).isEqualTo(foreign);
+    }
+
+    @Test
+    void nothing_is_renewed_beside_a_damaged_certificate() {
+        byte[] before = DISK.read(certificates.nodesAuthority());
+        DISK.replace(certificates.certificate("n2"), new byte[100]);
+
+        assertThatThrownBy(certificates::renew).isInstanceOf(Failure.class).hasMessageContaining("n2.crt");
+
+        assertThat(DISK.read(certificates.nodesAuthority())).isEqualTo(before);
+    }
+
+    private void assertIdentifiesItsCa(String name, String ca) throws Exception {
+        SubjectKeyIdentifier expected =
+                SubjectKeyIdentifier.fromExtensions(holder(ca).getExtensions());
+        AuthorityKeyIdentifier actual =
+                AuthorityKeyIdentifier.fromExtensions(holder(name).getExtensions());
+        assertThat(expected).isNotNull();
+        assertThat(actual).isEqualTo(new AuthorityKeyIdentifier(expected.getKeyIdentifier()));
+    }
+
+    /** Turns a certificate of the nodes' CA into what version 1.0.0 has issued. */
+    private void removeKeyIdentifiers(String name) throws Exception {
+        PrivateKey key =
+                Authority.read(certificates.folder(), "nodes-authority", DISK).key();
+        X509CertificateHolder old = new X509v3CertificateBuilder(holder(name))
+                .removeExtension(Extension.subjectKeyIdentifier)
+                .removeExtension(Extension.authorityKeyIdentifier)
+                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key));
+        DISK.replace(certificates.certificate(name), Authority.pem(Authority.parse(old.getEncoded())));
+    }
+
+    private X509CertificateHolder holder(String name) throws Exception {
+        return new JcaX509CertificateHolder(read(certificates.certificate(name)));
+    }
+
+    private static void validate(X509Certificate certificate, X509Certificate ca) throws Exception {
+        PKIXParameters trust = new PKIXParameters(Set.of(new TrustAnchor(ca, null)));
+        trust.setRevocationEnabled(false);
+        CertPathValidator.getInstance("PKIX")
+                .validate(CertificateFactory.getInstance("X.509").generateCertPath(List.of(certificate)), trust);
     }
 
     private static X509Certificate read(Path file) throws Exception {
