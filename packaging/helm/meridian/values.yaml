@@ -1,9 +1,12 @@
 # At least 3. `helm upgrade` adds new members, and drains those that it removes.
 replicas: 3
 
+# Lets several nodes run on one machine, as in minikube or kind. The cluster may then not survive the loss of that machine.
+sharedMachines: false
+
 image:
   repository: meridian
-  tag: "" # the chart's version. VERSION-postgres includes PostgreSQL
+  tag: "" # the chart's version. VERSION-postgres includes PostgreSQL, and VERSION-full the workers too
   pullSecrets: []
 
 storage:

@@ -12,6 +12,7 @@ securityContext:
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch # or each start would give the group access to all files
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 

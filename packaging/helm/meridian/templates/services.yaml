@@ -5,6 +5,8 @@ metadata:
   name: {{ .Release.Name }}
 spec:
   selector: {{ include "meridian.labels" . }}
+  # A command may send several requests, and only the node that has started a query knows it.
+  sessionAffinity: ClientIP
   ports: {{ toJson .Values.ports }}
 ---
 # For the nodes, which discover each other before they are ready, and for clients that want a particular one.

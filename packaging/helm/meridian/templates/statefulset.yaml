@@ -22,7 +22,7 @@ spec:
       automountServiceAccountToken: {{ .Values.autoscale }}
       terminationGracePeriodSeconds: 60
       {{- include "meridian.pod" . | nindent 6 }}
-      # On as many zones as there are, and never two on one machine.
+      # On as many zones as there are, and on as many machines.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -31,10 +31,19 @@ spec:
             matchLabels: {{ include "meridian.labels" . }}
       affinity:
         podAntiAffinity:
+          {{- if .Values.sharedMachines }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{ include "meridian.labels" . }}
+          {{- else }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{ include "meridian.labels" . }}
+          {{- end }}
       containers:
         - name: meridian
           {{- include "meridian.container" . | nindent 10 }}
@@ -54,11 +63,10 @@ spec:
             - {name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol | default "TCP" }}}
             {{- end }}
           resources: {{ toJson .Values.resources }}
-          # In the pod, because remote health checks require a certificate.
           readinessProbe:
-            exec: {command: [wget, -q, -O, /dev/null, "http://127.0.0.1:2381/health"]}
+            exec: {command: [sh, -c, {{ .Files.Get "ready.sh" | toJson }}]}
             periodSeconds: 5
-            timeoutSeconds: 5
+            timeoutSeconds: 20
           # A node that lacks a majority is not ready, but a restart would not help: only an unresponsive node is restarted.
           livenessProbe:
             tcpSocket: {port: client}
