@@ -1,6 +1,7 @@
-"""The machines of .ci/machines.sh, and the faults and the operations that the soak run applies to them."""
+"""The machines of testing/machines, and the faults and the operations that the soak run applies to them."""
 import os
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -39,11 +40,11 @@ def data_of(node):
 
 def processes_of(node):
     """Returns the command lines of the node and its descendants, by pid."""
-    machine = os.readlink(f"/proc/{Path(node, 'pid').read_text().strip()}/ns/uts")
+    machine = os.readlink(f"/proc/{Path(node, 'pid').read_text().strip()}/ns/pid")
     found = {}
     for folder in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
-            if os.readlink(folder / "ns/uts") == machine and "\nUid:\t0\t" not in (folder / "status").read_text():
+            if os.readlink(folder / "ns/pid") == machine and "\nUid:\t0\t" not in (folder / "status").read_text():
                 found[int(folder.name)] = (folder / "cmdline").read_text()
     return found
 
@@ -55,11 +56,24 @@ def is_running(pid):
     return False
 
 
+def inner_pid(pid):
+    """Returns the id that a process has on its machine."""
+    return int(re.search(r"^NSpid:\t\d+\t(\d+)", Path(f"/proc/{pid}/status").read_text(), re.M)[1])
+
+
 def pid_of(node):
     """Returns None unless the node runs."""
-    with suppress(OSError):
-        pid = int(Path(f"/proc/{Path(node, 'pid').read_text().strip()}/root/run/meridian.pid").read_text())
-        return pid if is_running(pid) else None
+    own = int(on(node, "systemctl show meridian --property MainPID --value"))
+    for pid in processes_of(node):
+        with suppress(OSError):
+            if inner_pid(pid) == own and is_running(pid):
+                return pid
+    return None
+
+
+def has_crashed(node):
+    """Returns whether systemd has restarted the node by itself."""
+    return int(on(node, "systemctl show meridian --property NRestarts --value")) > 0
 
 
 def send(pids, number):
@@ -88,9 +102,10 @@ def dropping(node, condition):
 # Each fault and each operation gets a node, which is the observed one only if the step does not restart it.
 
 def kill(node):
-    send([pid_of(node)], signal.SIGKILL)
+    # Otherwise systemd would restart it after a second.
+    on(node, "systemctl kill --kill-whom main --signal KILL meridian; systemctl stop meridian")
     time.sleep(FAULT_SECONDS)
-    on(node, "systemctl restart meridian")
+    on(node, "systemctl start meridian")
 
 
 def kill_child(node):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from matplotlib import pyplot
 
-from cluster import CHILDREN, NODES, data_of, on, pid_of, processes_of, shell
+from cluster import CHILDREN, NODES, data_of, inner_pid, on, pid_of, processes_of, shell
 
 FILE = Path("resources.csv")
 NATIVE_MEMORY_LOG = Path("native-memory.log")
@@ -33,9 +33,9 @@ def anonymous_memory(pid, outside=range(0)):
 def jcmd(pid, command):
     """Uses the JVM's attach protocol, since the tool itself would take many seconds to start on the busy machine."""
     temporary = Path(f"/proc/{pid}/root/tmp")
-    address = temporary / f".java_pid{pid}"
+    address = temporary / f".java_pid{inner_pid(pid)}"
     if not address.exists():
-        (temporary / f".attach_pid{pid}").touch()
+        (temporary / f".attach_pid{inner_pid(pid)}").touch()
         os.kill(pid, signal.SIGQUIT)
         shell("timeout", "60", "sh", "-c", f"until [ -e {address} ]; do sleep 0.2; done")
     with socket.socket(socket.AF_UNIX) as connection:

@@ -68,9 +68,9 @@ def perform(step, node, load):
     except Failure as failure:
         report(f"{step.__name__}: {failure}")
     for each in NODES:
-        if not cluster.pid_of(each):
+        if not cluster.pid_of(each) or cluster.has_crashed(each):
             report(f"{each} has exited during {step.__name__}")
-            on(each, "systemctl restart meridian")
+            on(each, "systemctl reset-failed meridian; systemctl start meridian")
     cluster.await_health()
     await_progress(load)
     errors = ", ".join(f"{each.name} {each.failed - failed[each]}" for each in load if each.failed > failed[each])
