@@ -14,10 +14,10 @@ isolate() {
   ip link set lo up
 }
 
-# from_conda_forge PACKAGE [FOLDER]: installs a program that Debian lacks, with micromamba, and puts it on the path.
+# from_conda_forge PACKAGES [FOLDER]: installs a program that Debian lacks, with micromamba, and puts it on the path.
 from_conda_forge() {
   local folder=$PWD/target/conda/${2:-${1%%=*}}
-  [ -d "$folder/bin" ] || micromamba create -q -y -p "$folder" -c conda-forge "$1"
+  [ -d "$folder/bin" ] || micromamba create -q -y -p "$folder" -c conda-forge $1
   PATH=$PATH:$folder/bin
 }
 
