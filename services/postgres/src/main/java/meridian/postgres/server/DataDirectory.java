@@ -337,7 +337,7 @@ public final class DataDirectory implements AutoCloseable {
                 printf %s "$1" >$folder/postgresql.conf
                 mkdir $folder/global; cp $PGDATA/PG_VERSION $folder; cp $PGDATA/global/pg_control $folder/global
                 mebibytes=$(postgres -C shared_memory_size -D $folder)
-                [ $mebibytes -le $2 ] || { echo "$mebibytes MiB of shared memory are more than half of the machine's" >&2; exit 1; }""", Parameters.format(parameters), Long.toString(Sandboxes.machineMemoryBytes() / 2 >> 20));
+                [ $mebibytes -le $2 ] || { echo "$mebibytes MiB of shared memory are more than half of the machine's" >&2; exit 1; }""", Parameters.format(parameters), Long.toString((Sandboxes.machineMemoryBytes() / 2) >> 20));
             return "";
         } catch (PostgresException e) {
             return String.valueOf(e.getMessage())
