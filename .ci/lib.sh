@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the scripts in .ci/stages and by each e2e.sh. They run in the project's folder, and keep their files in $SCRATCH.
 set -euo pipefail
 trap 'echo "Failed at ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
@@ -33,7 +34,8 @@ install_databases() {
 }
 
 install_java_17() {
-  export JAVA_17_HOME=/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)
+  JAVA_17_HOME=/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)
+  export JAVA_17_HOME
   [ -x "$JAVA_17_HOME/bin/java" ] || $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq openjdk-17-jre-headless >/dev/null
 }
 

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Runs the stages of .ci/run, which sources this file.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Runs a stage, and prints the times of all stages at the end. It is sourced in the project's folder.
 work=$(mktemp -d)
 chmod a+x "$work" # some stages run commands as other users
@@ -22,7 +23,7 @@ logged() {
   timeout --verbose --kill-after 10 "$2" "$3" </dev/null >>"$1" 2>&1 &
   pid=$!
   # `timeout` starts a process group, which Ctrl-C does not reach.
-  trap "kill $pid; wait; exit 130" INT TERM HUP
+  trap 'kill $pid; wait; exit 130' INT TERM HUP
   tail -n +1 -s 0.1 --pid $pid -f "$1" &
   wait $pid || code=$?
   trap 'exit 130' INT TERM HUP

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # The readiness probe. It runs in the pod, because remote health checks require a certificate.
 set -eu
 wget -q -O /dev/null http://127.0.0.1:2381/health

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Makes the cluster's members the first $REPLICAS pods. It runs in the image, and can be repeated after an interruption.
 set -eu
 certificates=/etc/meridian/certificates root=/etc/meridian/root

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The Kubernetes driver, EndpointSlices and PromQL. Sourced by .ci/kubernetes, after it has installed the chart with its role.
 prometheus --config.file=/dev/null --storage.tsdb.path=prometheus --web.listen-address=127.0.0.1:9090 2>prometheus.log &
 

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Becomes a command, a node in the foreground or a gateway. Sourced by the launchers of a clone and of a package, which set
 # $build (the folder of a build), $java, $home (where clusters are kept by default) and $command (what users type).
 
@@ -26,7 +27,7 @@ esac
 cache=$build/node.aot
 [ $settings != tool ] || cache=$build/tool.aot
 set -- meridian.main.Main "$@"
-run=exec
+run='exec'
 if [ "$2" = aot-train ]; then
   run=
   set -- -XX:AOTCacheOutput="$cache.new" -XX:+UseSerialGC -Xmx640m "$@"
