@@ -1,5 +1,6 @@
-# Finds a JDK that can build and run Meridian and exports it as JAVA_HOME. Sourced by `mvnw` and `meridian`.
-# Taken is JAVA_HOME, or the `java` on PATH, or the newest in the usual folder for JDKs, whichever is new enough first.
+# shellcheck shell=sh
+# Finds a JDK that can build and run Meridian and exports it as JAVA_HOME. Sourced by `mvnw`, `meridian` and the client archive.
+# Taken is JAVA_HOME, or the `java` on PATH, or the newest in the usual folders for JDKs, whichever is new enough first.
 # All in the shell itself, because every command waits for it.
 
 MERIDIAN_JDK_OLDEST=25.0.3
@@ -7,7 +8,7 @@ MERIDIAN_JDK_OLDEST=25.0.3
 # jdk_version HOME: sets jdk_found to the version that the JDK's own release file states, or to nothing.
 jdk_version() {
   jdk_found=
-  [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 0
+  [ -x "$1/bin/$jdk_program" ] && [ -r "$1/release" ] || return 0
   while IFS='="' read -r jdk_name _ jdk_value _; do
     [ "$jdk_name" != JAVA_VERSION ] || jdk_found=$jdk_value
   done <"$1/release"
@@ -31,8 +32,9 @@ jdk_try() {
   [ "$jdk_rank" -lt "$jdk_best_rank" ] || { jdk_best=$1 jdk_best_rank=$((jdk_rank + 1)); }
 }
 
+# find_jdk [PROGRAM]: with `java`, a runtime without a compiler will do.
 find_jdk() {
-  jdk_seen= jdk_best=
+  jdk_seen= jdk_best= jdk_program=${1:-javac}
   jdk_rank "$MERIDIAN_JDK_OLDEST"
   jdk_best_rank=$jdk_rank
   jdk_try "${JAVA_HOME-}"
@@ -41,7 +43,7 @@ find_jdk() {
     jdk_try "${jdk_java%/bin/java}"
   fi
   if [ -z "$jdk_best" ]; then
-    for jdk_home in "${MERIDIAN_JVM_FOLDER:-/usr/lib/jvm}"/*; do
+    for jdk_home in "${MERIDIAN_JVM_FOLDER:-/usr/lib/jvm}"/* "${MERIDIAN_JVM_FOLDER:-/Library/Java/JavaVirtualMachines}"/*/Contents/Home; do
       jdk_try "$jdk_home"
     done
   fi

@@ -24,8 +24,11 @@ final class PortReservations implements AutoCloseable {
     private static final int RANGE = 12_000;
     private static final int ATTEMPTS_MAX = 1_000;
 
-    /** Not the node's address, where it may bind the UDP port itself. */
-    private static final InetAddress LOCK_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
+    /**
+     * The node may bind the UDP port on its own address, and macOS has no second loopback address. Every system can bind a multicast
+     * address. Nothing is sent to it.
+     */
+    private static final InetAddress LOCK_ADDRESS = InetAddress.ofLiteral("239.255.0.2");
 
     private final List<DatagramSocket> locks = new ArrayList<>();
     private final Randomness randomness;
