@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("node")
+@Tag("smoke")
 class KeyValuesTest extends WithServedStore {
     @Test
     void a_put_key_exists_until_it_is_deleted() {

@@ -29,6 +29,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 @Tag("node")
+@Tag("smoke")
 class MainTest {
     private final Disk disk = Machine.disk();
     private final Terminal terminal = new Terminal(Components.ALL);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("node")
+@Tag("smoke")
 class ClusterBootstrapTest {
     private static final int ROUNDS = 3;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Votes move between real nodes while clients write. */
 @Tag("node")
+@Tag("smoke")
 @Timeout(180)
 class SpacePlacementTest {
     @Test

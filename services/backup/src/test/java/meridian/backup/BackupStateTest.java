@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("node")
+@Tag("smoke")
 class BackupStateTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.start(1);

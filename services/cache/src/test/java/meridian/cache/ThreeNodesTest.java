@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One shard with a primary and two replicas. */
 @Tag("node")
+@Tag("smoke")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeNodesTest {

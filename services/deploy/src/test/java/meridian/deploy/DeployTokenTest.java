@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the holder of a deploy token can do to the nodes, and what remains of its access once it is revoked. */
 @Tag("node")
+@Tag("smoke")
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeployTokenTest {

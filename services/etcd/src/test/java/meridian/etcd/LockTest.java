@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locks as etcd's clients use them. */
 @Tag("node")
+@Tag("smoke")
 class LockTest {
     private static final long TIMEOUT_SECONDS = 20;
 

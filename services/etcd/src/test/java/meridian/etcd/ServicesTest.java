@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Details that client libraries hide: headers, IDs, and messages newer than the stubs. */
 @Tag("node")
+@Tag("smoke")
 class ServicesTest {
     private EtcdFixture fixture;
     private ErrorContract.Client client;

@@ -29,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /** SSE-S3 and SSE-C with AWS's SDK, in a cluster with a master key. */
 @Tag("node")
+@Tag("smoke")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EncryptedObjectsTest {

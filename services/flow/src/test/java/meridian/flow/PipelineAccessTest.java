@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a pipeline may do on a node with access control, without a worker. */
 @Tag("node")
+@Tag("smoke")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PipelineAccessTest {
     private static final Caller ANNA = new Caller.Certified("anna");

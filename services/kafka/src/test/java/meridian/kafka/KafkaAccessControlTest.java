@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One node's Kafka with access control on. */
 @Tag("node")
+@Tag("smoke")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaAccessControlTest {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("node")
+@Tag("smoke")
 class CatalogTest {
     @Test
     void the_saved_queries_are_limited_by_their_size_in_a_response() {

@@ -31,6 +31,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
 @Tag("node")
+@Tag("smoke")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DnsTest {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a node without workers, which only forwards. */
 @Tag("node")
+@Tag("smoke")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReceiverTest {
     private final Collector collector = new Collector();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** With access control. The user anna may write below /apps/shop, and read /open itself. */
 @Tag("node")
+@Tag("smoke")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("try") // The close method of ZooKeeper's client may be interrupted.

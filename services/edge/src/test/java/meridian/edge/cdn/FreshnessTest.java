@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is stored, for how long, and what happens when it is stale. */
+@Tag("smoke")
 class FreshnessTest extends WithCachingGateway {
     @Test
     void a_response_is_served_from_the_cache_until_it_expires() {

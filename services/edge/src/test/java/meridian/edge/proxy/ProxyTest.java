@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("node")
+@Tag("smoke")
 class ProxyTest {
     @ParameterizedTest
     @EnumSource(HttpClient.Version.class)

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The archive in the buckets of a real node, without PostgreSQL. */
 @Tag("node")
+@Tag("smoke")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchiveTest {
     private static final String FIRST = "0000000200000000000000FF";
