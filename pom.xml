@@ -776,7 +776,7 @@
                   <message>Meridian is built with JDK 25.0.3 or newer: set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.9.11,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>

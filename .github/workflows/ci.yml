@@ -49,7 +49,7 @@ jobs:
     steps:
       - run: |
           apt-get update -qq
-          apt-get install -y -qq bzip2 ca-certificates curl git procps unzip
+          apt-get install -y -qq bzip2 ca-certificates curl git libatomic1 procps unzip
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
@@ -59,6 +59,9 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "26"
       - if: matrix.command != 'run'
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/${{ matrix.command }}
