@@ -79,7 +79,7 @@
     <m2e.disableTestClasspathFlag>true</m2e.disableTestClasspathFlag>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <rocksdb.version>10.10.1</rocksdb.version>
     <netty.version>4.2.21.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>

@@ -298,7 +298,6 @@ final class ArchitectureRules {
                             "meridian.server.PatchedLibrary",
                             "org.apache.kafka.controller.ControllerElections",
                             "org.apache.ratis.server.storage.AtomicMetadataFile",
-                            "org.apache.ratis.server.storage.ConfigurationFile",
                             "org.apache.ratis.server.storage.RaftStorageImpl",
                             "org.apache.zookeeper.server.ExternalServerCnxn",
                             "org.apache.zookeeper.server.quorum.ExternalQuorumPeer")))

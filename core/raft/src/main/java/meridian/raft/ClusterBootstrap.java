@@ -252,12 +252,11 @@ final class ClusterBootstrap {
     }
 
     private void responded(Outcome<List<Member>> outcome) {
-        String now =
-                switch (outcome) {
-                    case Outcome.Applied<List<Member>> _ -> "";
-                    case Outcome.NotApplied<List<Member>>(var _, String message) -> message;
-                    case Outcome.Unknown<List<Member>>(String message) -> message;
-                };
+        String now = switch (outcome) {
+            case Outcome.Applied<List<Member>> _ -> "";
+            case Outcome.NotApplied<List<Member>>(var _, String message) -> message;
+            case Outcome.Unknown<List<Member>>(String message) -> message;
+        };
         if (!now.isEmpty() && !now.equals(refusal)) {
             LOG.info("{} is waiting to join the cluster: {}", transport.self(), now);
         }

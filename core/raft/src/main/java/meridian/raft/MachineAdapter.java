@@ -3,12 +3,10 @@ package meridian.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Durations;
@@ -62,7 +60,6 @@ final class MachineAdapter extends BaseStateMachine {
     private final Durations applies = new Durations();
     private final Durations persists = new Durations();
     private volatile @Nullable Path received;
-    private volatile @Nullable Consumer<LogEntryProto> storeMembers;
 
     MachineAdapter(
             StateMachine machine,
@@ -89,7 +86,7 @@ final class MachineAdapter extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
-        storeMembers = RatisPatches.protectStorage(storage, disk);
+        RatisPatches.protectStorage(storage, disk);
         getLifeCycle().startAndTransition(() -> setLastAppliedTermIndex(termIndex(machine.applied())));
     }
 
@@ -201,22 +198,11 @@ final class MachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        try {
-            Objects.requireNonNull(storeMembers)
-                    .accept(LogEntryProto.newBuilder()
-                            .setTerm(term)
-                            .setIndex(index)
-                            .setConfigurationEntry(configuration)
-                            .build());
-        } catch (RuntimeException e) {
-            events.failed("the group's members could not be stored", e);
-            throw e;
-        }
         events.membersChanged();
     }
 
     @Override
-    public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
         events.failed("the log could not be written", cause);
     }
 

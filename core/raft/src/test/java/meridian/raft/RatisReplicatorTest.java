@@ -20,7 +20,6 @@ import meridian.base.Outcome;
 import meridian.base.Urgency;
 import meridian.raft.Cluster.Node;
 import meridian.raft.log.DamagedLog;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
@@ -226,30 +225,31 @@ class RatisReplicatorTest {
             // A new leader's first entry has the members.
             cluster.transfer(leader, cluster.thirdBeside(leader, follower));
 
-            Cluster.await("it fails", () -> cluster.failures.contains("the group's members could not be stored"));
+            String stopped = follower.member.node() + " no longer takes part in the cluster";
+            Cluster.await("it fails", () -> cluster.failures.contains(stopped));
         }
     }
 
     @Test
-    void a_node_stores_its_members_if_ratis_fails_to() throws IOException {
-        try (Cluster cluster = Cluster.started(folder, 3)) {
-            Node leader = cluster.leader();
-            cluster.write(leader, "first");
+    void a_node_that_cannot_store_the_members_of_a_snapshot_fails() throws IOException {
+        try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
+            cluster.startAll();
+            cluster.write(cluster.leader(), "first");
             cluster.awaitSame();
-            Node follower = cluster.follower();
-            Path members =
-                    segment(cluster.folder(follower.member.node().name())).resolveSibling("raft-meta.conf");
-            LogEntryProto before = LogEntryProto.parseFrom(Files.readAllBytes(members));
-            Files.createDirectories(members.resolveSibling("raft-meta.conf.tmp/obstacle"));
+            Node behind = cluster.follower();
+            Node next = cluster.thirdBeside(cluster.leader(), behind);
+            String name = behind.member.node().name();
+            cluster.stop(behind);
+            Files.createDirectories(segment(cluster.folder(name)).resolveSibling("raft-meta.conf.tmp/obstacle"));
+            cluster.transfer(cluster.leader(), next);
+            for (int i = 0; i < 50; i++) {
+                cluster.write(cluster.leader(), "line " + i + " " + "x".repeat(100));
+            }
+            cutLog(cluster);
 
-            cluster.transfer(leader, cluster.thirdBeside(leader, follower));
-            cluster.write(cluster.leader(), "second");
-            cluster.awaitSame();
+            cluster.start(name);
 
-            LogEntryProto after = LogEntryProto.parseFrom(Files.readAllBytes(members));
-            assertThat(after.getIndex()).isGreaterThan(before.getIndex());
-            assertThat(after.getConfigurationEntry().getPeersList()).hasSize(3);
-            assertThat(cluster.failures).isEmpty();
+            Cluster.await("it fails", () -> cluster.failures.contains("the log could not be written"));
         }
     }
 

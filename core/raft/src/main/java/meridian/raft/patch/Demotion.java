@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a voter become a learner while it runs. Ratis 3.3.0 keeps it in the role of a follower until it restarts, and would shut
+ * Lets a voter become a learner while it runs. Ratis 3.3 keeps it in the role of a follower until it restarts, and would shut
  * it down at its next election timeout.
  */
 public final class Demotion {

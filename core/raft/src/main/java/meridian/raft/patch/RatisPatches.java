@@ -6,11 +6,9 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import meridian.base.Disk;
 import meridian.server.PatchedLibrary;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -21,7 +19,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.AdminRequests;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.storage.AtomicMetadataFile;
-import org.apache.ratis.server.storage.ConfigurationFile;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *       leader gets an error, and treats the append as lost.
  *   <li><b>The stored term and vote survive a failed write, and the term never decreases.</b> On a full disk Ratis replaces their file
  *       with an empty one. {@link AtomicMetadataFile} keeps the old file and reports the failure.
- *   <li><b>The members are stored before their log entry can be purged.</b> Ratis only logs a failure to store them. {@link
- *       ConfigurationFile} reads the file back and writes it if it is outdated. If that fails too, the member stops.
+ *   <li><b>The members are stored before their log entry can be purged.</b> If Ratis cannot store those that come with a
+ *       snapshot, it tells only the leader, and does not try again. {@link SnapshotNotices} then stops the member.
  *   <li><b>A read is confirmed by a round that began after it arrived.</b> Ratis reuses earlier rounds, so a deposed leader can serve
  *       stale data. Its reads are therefore not used at all: {@code LeaderCheck} replaces them.
  * </ol>
@@ -73,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When Ratis changes</h2>
  *
- * The repairs rely on behaviour that Ratis does not promise, so {@link #check} refuses to start with another version. Four classes are in
+ * The repairs rely on behaviour that Ratis does not promise, so {@link #check} refuses to start with another version. Three classes are in
  * Ratis' own packages, where the compiler checks their access to its internals; only this package may use them. {@code docs/patches.md}
  * names the test that fails without each repair.
  */
@@ -92,13 +89,12 @@ public final class RatisPatches {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        PatchedLibrary.requireVersion("Ratis", "3.3.0", build.getProperty("version", "unknown"));
+        PatchedLibrary.requireVersion("Ratis", "3.3.1", build.getProperty("version", "unknown"));
     }
 
-    /** Protects the term and the vote against failed writes. Returns the action that makes sure that an entry with members is stored. */
-    public static Consumer<LogEntryProto> protectStorage(RaftStorage storage, Disk disk) throws IOException {
+    /** Protects the term and the vote against failed writes. */
+    public static void protectStorage(RaftStorage storage, Disk disk) throws IOException {
         AtomicMetadataFile.install(storage, disk::replace);
-        return new ConfigurationFile((RaftStorageImpl) storage, disk::replace)::ensureStored;
     }
 
     /** Ends a learner's election timer. Ratis takes that role only when it starts: call this then, before any message can promote it. */

@@ -6,7 +6,10 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +31,27 @@ public final class SnapshotNotices {
     }
 
     public synchronized InstallSnapshotReplyProto deliver(InstallSnapshotRequestProto request) throws IOException {
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        InstallSnapshotReplyProto reply = install(request);
         if (reply.getResult() == InstallSnapshotResult.IN_PROGRESS) {
             pending = request.getNotification();
         } else if (reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
             pending = null;
         }
         return reply;
+    }
+
+    /** Ratis stores the group's members here. If that fails it would use them anyway, and forget them at a restart. */
+    private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        try {
+            return server.installSnapshot(request);
+        } catch (RaftException refusal) {
+            throw refusal;
+        } catch (IOException e) {
+            RaftGroupId group =
+                    ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+            server.getDivision(group).getStateMachine().event().notifyLogFailed(e, null);
+            throw e;
+        }
     }
 
     /** Repeats the pending notification in the name of the current leader. */
