@@ -128,6 +128,9 @@ public final class Database {
         tuning.memory().remove(this);
         families.forEach(ColumnFamilyHandle::close);
         rocks.close();
+        if (seal != null) {
+            seal.sealSuccessor();
+        }
         withoutLog.close();
         compaction.close();
         tuning.close();

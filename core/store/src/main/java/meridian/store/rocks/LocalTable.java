@@ -159,6 +159,7 @@ public final class LocalTable implements AutoCloseable {
     @Override
     public void close() {
         rocks.close();
+        seal.sealSuccessor();
         synced.close();
         settings.close();
     }

@@ -1,5 +1,6 @@
 package meridian.store.rocks;
 
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -11,6 +12,8 @@ import meridian.base.Disk;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checksum of RocksDB's manifest, the list of its files. RocksDB treats a corrupt length in the manifest as its end and
@@ -18,6 +21,7 @@ import org.rocksdb.RocksDBException;
  * and checksum; the log is kept from there on.
  */
 public final class ManifestChecksum {
+    private static final Logger LOG = LoggerFactory.getLogger(ManifestChecksum.class);
     private static final String FILE = "SEAL";
     private static final String CURRENT = "CURRENT";
     private static final Pattern MANIFEST = Pattern.compile("MANIFEST-(\\d{6,18})\n");
@@ -124,6 +128,18 @@ public final class ManifestChecksum {
             }
         } catch (RocksDBException e) {
             throw Database.failure("sealing", e);
+        }
+    }
+
+    /** Seals a manifest that RocksDB has started since this one was sealed. The database must be closed. */
+    void sealSuccessor() {
+        try {
+            ManifestChecksum current = new ManifestChecksum(disk, folder);
+            if (number(current.name()) > number(name())) {
+                current.write();
+            }
+        } catch (UncheckedIOException | DamagedData e) {
+            LOG.info("The last manifest in {} stays unsealed, as after a crash: {}", folder, e.getMessage());
         }
     }
 
