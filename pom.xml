@@ -80,55 +80,55 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <ratis.version>3.3.1</ratis.version>
-    <rocksdb.version>10.10.1</rocksdb.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <grpc.version>1.85.1</grpc.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <vertx.version>5.1.2</vertx.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <protoc-grpc.version>1.83.1</protoc-grpc.version>
-    <jackson.version>2.22.4</jackson.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <vertx.version>5.2.4</vertx.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <protoc-grpc.version>1.86.0</protoc-grpc.version>
+    <jackson.version>2.23.1</jackson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
-    <caffeine.version>3.2.0</caffeine.version>
-    <gson.version>2.14.0</gson.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <gson.version>2.15.0</gson.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <maxmind-db.version>4.2.0</maxmind-db.version>
-    <re2j.version>1.8</re2j.version>
-    <pcollections.version>4.0.2</pcollections.version>
-    <zstd.version>1.5.7-17</zstd.version>
+    <re2j.version>1.9</re2j.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <brotli.version>1.24.0</brotli.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <nimbus-jose.version>10.9.1</nimbus-jose.version>
-    <nimbus-oauth.version>11.39</nimbus-oauth.version>
+    <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <nimbus-oauth.version>11.39.1</nimbus-oauth.version>
     <kafka.version>4.4.0</kafka.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.11</mariadb.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
     <duckdb.platform>linux_amd64</duckdb.platform>
     <luaj.version>3.0.1</luaj.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <jnats.version>2.25.1</jnats.version>
+    <jnats.version>2.26.4</jnats.version>
     <jedis.version>8.0.2</jedis.version>
-    <redisson.version>4.8.0</redisson.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
-    <log4j.version>2.25.5</log4j.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <log4j.version>2.26.1</log4j.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <httpcore.version>5.4.4</httpcore.version>
-    <lz4.version>1.11.4</lz4.version>
+    <httpcore.version>5.5.1</httpcore.version>
+    <lz4.version>1.17.1</lz4.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
-    <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <curator.version>5.9.0</curator.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Most test JVMs end before the optimising compiler pays off.
          C1 does not inline the rounds of Argon2 by itself, and every login runs them. -->
@@ -140,9 +140,9 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <h2spec.version>0.6</h2spec.version>
-    <archunit.version>1.5.0</archunit.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.13.8</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.90.0</palantir.version>
   </properties>
 
@@ -747,7 +747,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <skip>${internal}</skip>
           </configuration>
@@ -755,14 +755,14 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>ground</id>
@@ -793,7 +793,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.allocator.type=pooled -Dio.grpc.netty.useCustomAllocator=false -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms900m -Xmx2g ${test.jit}</argLine>
@@ -815,7 +815,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -902,7 +902,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${internal}</skipSource>
             </configuration>
@@ -936,7 +936,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
               <outputDirectory>${project.build.directory}</outputDirectory>
@@ -954,7 +954,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <configuration>
               <skip>${sbom.skip}</skip>
               <outputFormat>json</outputFormat>

@@ -157,12 +157,12 @@
                 <artifactItem>
                   <groupId>ch.qos.logback</groupId>
                   <artifactId>logback-classic</artifactId>
-                  <version>1.3.15</version>
+                  <version>1.5.37</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>ch.qos.logback</groupId>
                   <artifactId>logback-core</artifactId>
-                  <version>1.3.15</version>
+                  <version>1.5.37</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.dropwizard.metrics</groupId>

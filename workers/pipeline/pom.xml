@@ -14,8 +14,9 @@
   <properties>
     <!-- Flink's connector calls private methods of the producer, which later versions lack. -->
     <kafka.version>4.2.0</kafka.version>
+    <!-- Flink restores the state of SQL jobs only within a minor version, and pipelines of 1.0.0 must continue. -->
     <flink.version>2.2.1</flink.version>
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <hadoop.version>3.5.0</hadoop.version>
     <sbom.skip>false</sbom.skip>
   </properties>
@@ -218,7 +219,7 @@
     <dependency>
       <groupId>com.google.api.grpc</groupId>
       <artifactId>proto-google-common-protos</artifactId>
-      <version>2.64.1</version>
+      <version>2.85.0</version>
       <scope>runtime</scope>
     </dependency>
     <!-- The engine needs neither the REST server of Kafka Connect nor its logging backend. -->

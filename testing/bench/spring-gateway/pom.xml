@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <spring-cloud-gateway.version>5.1.0</spring-cloud-gateway.version>
+    <spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
   </properties>
 
   <dependencies>

@@ -73,18 +73,15 @@ final class RatisReplica implements Replica {
                     .asShard(space.replication().sharded());
             log = RatisReplicator.open(
                     raft, links, machine, ports.clock(), ports.ticker(), ports.disk(), (what, cause) -> {
-                        if (cause instanceof Replicator.Removed) {
-                            removed = true;
-                        } else if (cause instanceof Replicator.WritesLost) {
-                            contradicted = true;
-                        } else if (cause instanceof Replicator.Stopped
-                                && !first.catalogue()
-                                        .space(space.number())
-                                        .orElse(space)
-                                        .isEverywhere()) {
-                            stopped = true;
-                        } else {
-                            node.fail("space " + space.name() + ": " + what, cause);
+                        switch (cause) {
+                            case Replicator.Removed _ -> removed = true;
+                            case Replicator.WritesLost _ -> contradicted = true;
+                            case Replicator.Stopped _
+                            when !first.catalogue()
+                                    .space(space.number())
+                                    .orElse(space)
+                                    .isEverywhere() -> stopped = true;
+                            default -> node.fail("space " + space.name() + ": " + what, cause);
                         }
                     });
             closers.push(log::close);

@@ -1,7 +1,6 @@
 package meridian.autoscale;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.KubernetesDriver;
 import meridian.autoscale.driver.PipelineDriver;
@@ -61,13 +60,15 @@ record Resources(
     }
 
     private Driver processDriver(Target target, ProcessSpec spec, @Nullable ServiceTarget service) {
-        return Stream.ofNullable(service)
-                .flatMap(found -> found.regions().stream())
-                .filter(region -> region.name().equals(self().region()))
-                .map(region ->
-                        new ProcessDriver(node, agent, target, region.process(), Optional.ofNullable(region.canary())))
-                .findFirst()
-                .orElseGet(() -> new ProcessDriver(node, agent, target, spec, Optional.empty()));
+        if (service != null) {
+            for (var region : service.regions()) {
+                if (region.name().equals(self().region())) {
+                    return new ProcessDriver(
+                            node, agent, target, region.process(), Optional.ofNullable(region.canary()));
+                }
+            }
+        }
+        return new ProcessDriver(node, agent, target, spec, Optional.empty());
     }
 
     <T> T use(Class<T> type, String name) {

@@ -75,7 +75,7 @@ class RouterTest {
             }
         }
         transaction.add(new String[] {random.nextInt(5) == 0 ? "discard" : "exec"});
-        return transaction;
+        return List.copyOf(transaction);
     }
 
     @Test

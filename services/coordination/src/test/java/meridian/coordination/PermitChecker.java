@@ -5,6 +5,7 @@ import static meridian.coordination.CoordinationFixture.bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
@@ -63,7 +64,7 @@ final class PermitChecker {
     private long held(List<Life> upToIt, long revision) {
         return upToIt.stream()
                 .filter(life -> life.isAliveAt(revision))
-                .mapToLong(life -> counts.get(life.key()))
+                .mapToLong(life -> Objects.requireNonNull(counts.get(life.key())))
                 .sum();
     }
 

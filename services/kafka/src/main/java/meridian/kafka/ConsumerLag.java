@@ -48,7 +48,7 @@ final class ConsumerLag {
                 .get();
         Map<String, Double> lags = new HashMap<>();
         positions.forEach((group, of) -> lags.put(group, lag(of, ends)));
-        return lags;
+        return Map.copyOf(lags);
     }
 
     /** A partition that a group has not begun to read has no position yet. */

@@ -276,7 +276,7 @@ final class RunningRegistry implements RunningComponent {
                 .collect(Collectors.groupingBy(
                         entry -> Keyspace.fold(entry.instance().row().service())))
                 .forEach((service, entries) -> all.add(impactOn(service, entries)));
-        return all;
+        return List.copyOf(all);
     }
 
     private static ResourceImpact impactOn(String service, List<ServiceEntry> entries) {

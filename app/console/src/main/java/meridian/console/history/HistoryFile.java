@@ -117,7 +117,7 @@ final class HistoryFile {
                 head.get(name);
                 names.add(new String(name, StandardCharsets.UTF_8));
             }
-            return names;
+            return List.copyOf(names);
         } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
             return List.of();
         }

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
@@ -152,7 +151,7 @@ final class GroupClient {
                 : router.leader(number).map(GroupReport::node).filter(_ -> needsLeader);
         return preferred
                 .filter(node -> !failedAt.containsKey(node))
-                .orElseGet(() -> Stream.ofNullable(router.layout().groups().get(number))
+                .orElseGet(() -> Optional.ofNullable(router.layout().groups().get(number)).stream()
                         .flatMap(group -> group.nodes().stream())
                         .filter(node -> local || !node.equals(router.self))
                         .min(Comparator.<NodeId, Boolean>comparing(

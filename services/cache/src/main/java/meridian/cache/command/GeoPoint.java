@@ -1,7 +1,6 @@
 package meridian.cache.command;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -154,6 +153,6 @@ record GeoPoint(double longitude, double latitude) {
                 return List.of();
             }
         }
-        return new ArrayList<>(open);
+        return List.copyOf(open);
     }
 }

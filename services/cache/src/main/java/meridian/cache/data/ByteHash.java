@@ -97,7 +97,7 @@ public final class ByteHash extends Collection {
             }
         });
         over.forEach(this::remove);
-        return over;
+        return List.copyOf(over);
     }
 
     public byte[] random(Randomness randomness) {

@@ -66,7 +66,7 @@ record Claims(JsonNode all) {
         if (claim.isArray()) {
             List<String> texts = new ArrayList<>();
             claim.forEach(element -> texts.add(element.asText()));
-            return texts;
+            return List.copyOf(texts);
         }
         if (claim.isMissingNode()) {
             return List.of();

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.edge.request.Request;
 import meridian.testkit.Gen;
 import meridian.testkit.Property;
@@ -68,7 +67,7 @@ class RouterTest {
     }
 
     private static Optional<RouteConfig> found(Router router, Request request) {
-        return Stream.ofNullable(router.find(request)).map(Route::config).findFirst();
+        return Optional.ofNullable(router.find(request)).map(Route::config);
     }
 
     private static Gen<Traffic> traffic() {

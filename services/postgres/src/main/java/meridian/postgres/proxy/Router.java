@@ -66,7 +66,7 @@ public final class Router {
         this.findKey = node.cluster()
                 .rpc(
                         Rpc.Spec.of("postgres-cancel-key", String.class, Route[].class),
-                        key -> Stream.ofNullable(byCancelKey.get(key))
+                        key -> Optional.ofNullable(byCancelKey.get(key)).stream()
                                 .map(Session::route)
                                 .toArray(Route[]::new));
         this.listClients =

@@ -116,11 +116,10 @@ final class Connection extends ExternalServerCnxn {
         int bytes = enqueue(
                 header.getXid() != EVENT_XID,
                 refusal == null
-                        ? serialize(header, body, tag, cacheKey, stat, type)
+                        ? serialize(header, body, cacheKey, stat, type)
                         : serialize(
                                 new ReplyHeader(refusal.getXid(), header.getZxid(), refusal.getErr()),
                                 null,
-                                tag,
                                 null,
                                 null,
                                 -1));

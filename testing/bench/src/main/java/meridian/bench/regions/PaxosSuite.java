@@ -79,7 +79,7 @@ record PaxosSuite(RegionsSuite regions, boolean oneRegion) implements Suite, Dri
                 new Measure("hot-key", Measure.Quantity.OPERATIONS_PER_SECOND, new Goal.None()),
                 LongLinks.REGIONS.size(),
                 (_, _) -> "hot"));
-        return all;
+        return List.copyOf(all);
     }
 
     private static Workload many(String name, BiFunction<Integer, Sequence, String> key) {

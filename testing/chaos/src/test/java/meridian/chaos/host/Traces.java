@@ -53,7 +53,7 @@ final class Traces {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** Processes and devices may appear and disappear during the scan. */

@@ -13,7 +13,7 @@ public final class ZooKeeperPatches {
 
     /** Refuses a version of ZooKeeper with which the patches were not tested. */
     public static void check() {
-        PatchedLibrary.requireVersion("ZooKeeper", "3.9.6", Version.getVersion());
+        PatchedLibrary.requireVersion("ZooKeeper", "3.10.0", Version.getVersion());
     }
 
     /** Returns an unstarted server that uses the given connections to the other servers. */
