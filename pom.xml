@@ -143,7 +143,7 @@
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <palantir.version>2.90.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
   </properties>
 
   <dependencyManagement>

@@ -72,14 +72,12 @@ public record VoterPlacement(String home, Survival survival, int copies, Residen
      */
     public List<Site> voters(List<Site> all) {
         List<Site> sites = residency.allowed(all);
-        List<Site> chosen =
-                switch (survival) {
-                    case NONE -> in(home, sites).stream().limit(1).toList();
-                    case ZONE -> overZones(in(home, sites));
-                    case NODE ->
-                        Placement.spread(in(home, sites).stream().limit(1).toList(), sites, DOMAINS);
-                    case REGION -> overRegions(sites);
-                };
+        List<Site> chosen = switch (survival) {
+            case NONE -> in(home, sites).stream().limit(1).toList();
+            case ZONE -> overZones(in(home, sites));
+            case NODE -> Placement.spread(in(home, sites).stream().limit(1).toList(), sites, DOMAINS);
+            case REGION -> overRegions(sites);
+        };
         return chosen.isEmpty() ? sites.stream().limit(1).toList() : chosen;
     }
 

@@ -15,13 +15,12 @@ enum Mistake {
     LOST_FOLDER_ANSWERS;
 
     Request.Envelope distort(Request.Envelope sent, AcceptorId trusted) {
-        Request request =
-                switch (sent.request()) {
-                    case Request.Prepare(Bytes key, Ballot ballot) -> new Request.Prepare(key, distort(ballot));
-                    case Request.Accept(Bytes key, Ballot ballot, RegisterState state, Ballot next) ->
-                        new Request.Accept(key, distort(ballot), state, distort(next));
-                    default -> sent.request();
-                };
+        Request request = switch (sent.request()) {
+            case Request.Prepare(Bytes key, Ballot ballot) -> new Request.Prepare(key, distort(ballot));
+            case Request.Accept(Bytes key, Ballot ballot, RegisterState state, Ballot next) ->
+                new Request.Accept(key, distort(ballot), state, distort(next));
+            default -> sent.request();
+        };
         return new Request.Envelope(
                 sent.epoch(),
                 this == READ_TRUSTS_ONE_ACCEPTOR && request instanceof Request.Read ? trusted : sent.to(),

@@ -73,13 +73,12 @@ public record SpaceStatus(
         String move = shards.size() <= 1
                 ? group.move().orElse("")
                 : moving == 0 ? "" : "is moving " + Formats.count(moving, "shard");
-        boolean keepsPromise =
-                switch (survive) {
-                    case "region" -> group.survivesAnyRegion();
-                    case "node" -> group.spareVoters() >= (group.replicas().size() < VoterPlacement.DOMAINS ? 0 : 1);
-                    case "zone" -> group.spareVoters() > 0;
-                    default -> group.spareVoters() >= 0;
-                };
+        boolean keepsPromise = switch (survive) {
+            case "region" -> group.survivesAnyRegion();
+            case "node" -> group.spareVoters() >= (group.replicas().size() < VoterPlacement.DOMAINS ? 0 : 1);
+            case "zone" -> group.spareVoters() > 0;
+            default -> group.spareVoters() >= 0;
+        };
         return new SpaceStatus(
                 name,
                 survive,

@@ -35,14 +35,13 @@ public record Comparison(KeyRange range, Target target, Relation relation, long 
     }
 
     public boolean holds(KeyValue keyValue) {
-        int order =
-                switch (target) {
-                    case VERSION -> Long.compare(keyValue.version(), number);
-                    case CREATE_REVISION -> Long.compare(keyValue.createRevision(), number);
-                    case MOD_REVISION -> Long.compare(keyValue.modRevision(), number);
-                    case LEASE -> Long.compare(keyValue.lease(), number);
-                    case VALUE -> keyValue.value().compareTo(value);
-                };
+        int order = switch (target) {
+            case VERSION -> Long.compare(keyValue.version(), number);
+            case CREATE_REVISION -> Long.compare(keyValue.createRevision(), number);
+            case MOD_REVISION -> Long.compare(keyValue.modRevision(), number);
+            case LEASE -> Long.compare(keyValue.lease(), number);
+            case VALUE -> keyValue.value().compareTo(value);
+        };
         return switch (relation) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;

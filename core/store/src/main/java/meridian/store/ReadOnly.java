@@ -12,12 +12,11 @@ public final class ReadOnly {
 
     private static boolean isReading(List<Operation> steps) {
         for (Operation step : steps) {
-            boolean reads =
-                    switch (step) {
-                        case Operation.Read _ -> true;
-                        case Operation.Nested(Transaction nested) -> is(nested);
-                        case Operation.Put _, Operation.Delete _ -> false;
-                    };
+            boolean reads = switch (step) {
+                case Operation.Read _ -> true;
+                case Operation.Nested(Transaction nested) -> is(nested);
+                case Operation.Put _, Operation.Delete _ -> false;
+            };
             if (!reads) {
                 return false;
             }

@@ -124,13 +124,12 @@ public record RequestCheck(StoreConfig.Requests limits) {
 
     private static boolean anyEmpty(List<Operation> steps) {
         for (Operation step : steps) {
-            boolean empty =
-                    switch (step) {
-                        case Operation.Put put -> put.key().isEmpty();
-                        case Operation.Delete(KeyRange range, boolean _) -> isKeyless(range);
-                        case Operation.Read(RangeQuery query) -> isKeyless(query.range());
-                        case Operation.Nested(Transaction nested) -> hasEmptyKey(nested);
-                    };
+            boolean empty = switch (step) {
+                case Operation.Put put -> put.key().isEmpty();
+                case Operation.Delete(KeyRange range, boolean _) -> isKeyless(range);
+                case Operation.Read(RangeQuery query) -> isKeyless(query.range());
+                case Operation.Nested(Transaction nested) -> hasEmptyKey(nested);
+            };
             if (empty) {
                 return true;
             }

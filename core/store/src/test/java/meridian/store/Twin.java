@@ -186,14 +186,13 @@ public final class Twin {
     }
 
     private static Comparator<KeyValue> order(RangeQuery query) {
-        Comparator<KeyValue> order =
-                switch (query.sortTarget()) {
-                    case KEY -> Comparator.comparing(KeyValue::key);
-                    case VALUE -> Comparator.comparing(KeyValue::value);
-                    case VERSION -> by(KeyValue::version);
-                    case CREATE_REVISION -> by(KeyValue::createRevision);
-                    case MOD_REVISION -> by(KeyValue::modRevision);
-                };
+        Comparator<KeyValue> order = switch (query.sortTarget()) {
+            case KEY -> Comparator.comparing(KeyValue::key);
+            case VALUE -> Comparator.comparing(KeyValue::value);
+            case VERSION -> by(KeyValue::version);
+            case CREATE_REVISION -> by(KeyValue::createRevision);
+            case MOD_REVISION -> by(KeyValue::modRevision);
+        };
         return (query.sortOrder() == RangeQuery.SortOrder.DESCENDING ? order.reversed() : order)
                 .thenComparing(KeyValue::key);
     }
@@ -271,14 +270,13 @@ public final class Twin {
     }
 
     private static boolean holds(Comparison comparison, KeyValue keyValue) {
-        int order =
-                switch (comparison.target()) {
-                    case VALUE -> keyValue.value().compareTo(comparison.value());
-                    case VERSION -> Long.compare(keyValue.version(), comparison.number());
-                    case CREATE_REVISION -> Long.compare(keyValue.createRevision(), comparison.number());
-                    case MOD_REVISION -> Long.compare(keyValue.modRevision(), comparison.number());
-                    case LEASE -> Long.compare(keyValue.lease(), comparison.number());
-                };
+        int order = switch (comparison.target()) {
+            case VALUE -> keyValue.value().compareTo(comparison.value());
+            case VERSION -> Long.compare(keyValue.version(), comparison.number());
+            case CREATE_REVISION -> Long.compare(keyValue.createRevision(), comparison.number());
+            case MOD_REVISION -> Long.compare(keyValue.modRevision(), comparison.number());
+            case LEASE -> Long.compare(keyValue.lease(), comparison.number());
+        };
         return switch (comparison.relation()) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;
@@ -289,13 +287,12 @@ public final class Twin {
 
     private Optional<StoreError> refusal(Transaction transaction, IdentityHashMap<Transaction, Boolean> chosen) {
         for (Operation step : steps(transaction, chosen)) {
-            Optional<StoreError> refusal =
-                    switch (step) {
-                        case Operation.Put put -> refusal(put);
-                        case Operation.Read(RangeQuery query) -> refusal(query, revision);
-                        case Operation.Nested(Transaction nested) -> refusal(nested, chosen);
-                        case Operation.Delete _ -> Optional.empty();
-                    };
+            Optional<StoreError> refusal = switch (step) {
+                case Operation.Put put -> refusal(put);
+                case Operation.Read(RangeQuery query) -> refusal(query, revision);
+                case Operation.Nested(Transaction nested) -> refusal(nested, chosen);
+                case Operation.Delete _ -> Optional.empty();
+            };
             if (refusal.isPresent()) {
                 return refusal;
             }

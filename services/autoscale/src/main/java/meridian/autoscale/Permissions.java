@@ -38,13 +38,12 @@ final class Permissions {
     }
 
     static List<Permission> of(Target target) {
-        Stream<Permission> driver =
-                switch (target.workload()) {
-                    case ProcessSpec _ -> Stream.empty();
-                    case Workload.Kubernetes workload -> Stream.of(on(ENDPOINT, Action.WRITE, workload.endpoint()));
-                    case Workload.Webhook webhook -> Stream.of(on(ENDPOINT, Action.WRITE, webhook.endpoint()));
-                    case Workload.Pipeline pipeline -> Stream.of(on("flow", Action.READ_WRITE, pipeline.name()));
-                };
+        Stream<Permission> driver = switch (target.workload()) {
+            case ProcessSpec _ -> Stream.empty();
+            case Workload.Kubernetes workload -> Stream.of(on(ENDPOINT, Action.WRITE, workload.endpoint()));
+            case Workload.Webhook webhook -> Stream.of(on(ENDPOINT, Action.WRITE, webhook.endpoint()));
+            case Workload.Pipeline pipeline -> Stream.of(on("flow", Action.READ_WRITE, pipeline.name()));
+        };
         return Stream.of(
                         Stream.of(on(SCALE, Action.WRITE, target.name())),
                         driver,

@@ -98,12 +98,11 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     /** Reading the spec needs more than changing it, because a process's environment may contain secrets. */
     @Override
     public Optional<String> denial(Authorizer user, Use use, String name) {
-        Action needed =
-                switch (use) {
-                    case SEE -> Action.READ;
-                    case PUT -> Action.WRITE;
-                    case READ_SPEC, DELETE -> Action.ADMIN;
-                };
+        Action needed = switch (use) {
+            case SEE -> Action.READ;
+            case PUT -> Action.WRITE;
+            case READ_SPEC, DELETE -> Action.ADMIN;
+        };
         return Denials.of(user, Permissions.SCALE, needed, name);
     }
 

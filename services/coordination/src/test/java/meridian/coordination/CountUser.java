@@ -39,13 +39,12 @@ final class CountUser extends SimulatedUser {
 
     private void number(String name, int mine) {
         long value = randomness().nextInt(VALUE_MAX);
-        NumberModel.Ask what =
-                switch (randomness().nextInt(4)) {
-                    case 0 -> new NumberModel.Ask.Get(name);
-                    case 1 -> new NumberModel.Ask.Set(name, value);
-                    case 2 -> new NumberModel.Ask.Add(name, value);
-                    default -> new NumberModel.Ask.CompareAndSet(name, value, value + 1);
-                };
+        NumberModel.Ask what = switch (randomness().nextInt(4)) {
+            case 0 -> new NumberModel.Ask.Get(name);
+            case 1 -> new NumberModel.Ask.Set(name, value);
+            case 2 -> new NumberModel.Ask.Add(name, value);
+            default -> new NumberModel.Ask.CompareAndSet(name, value, value + 1);
+        };
         note("wants " + what);
         request(
                 run.notes().numbers,
@@ -66,12 +65,11 @@ final class CountUser extends SimulatedUser {
     }
 
     private void latch(String name, int mine) {
-        LatchModel.Ask what =
-                switch (randomness().nextInt(4)) {
-                    case 0 -> new LatchModel.Ask.Set(name, COUNT);
-                    case 1 -> new LatchModel.Ask.Await(name);
-                    default -> new LatchModel.Ask.CountDown(name);
-                };
+        LatchModel.Ask what = switch (randomness().nextInt(4)) {
+            case 0 -> new LatchModel.Ask.Set(name, COUNT);
+            case 1 -> new LatchModel.Ask.Await(name);
+            default -> new LatchModel.Ask.CountDown(name);
+        };
         note("wants " + what);
         request(run.notes().latches, what, node -> request(world.at(node).latch(bytes(name)), what), Kind.LATCH, mine);
     }

@@ -24,13 +24,12 @@ final class NumberModel implements Model<Long, NumberModel.Ask, SharedLong.Chang
 
     @Override
     public Next<Long, SharedLong.Change> next(Long state, Ask request) {
-        long after =
-                switch (request) {
-                    case Ask.Get _ -> state;
-                    case Ask.Set set -> set.update();
-                    case Ask.Add add -> state + add.delta();
-                    case Ask.CompareAndSet swap -> state == swap.expected() ? swap.update() : state;
-                };
+        long after = switch (request) {
+            case Ask.Get _ -> state;
+            case Ask.Set set -> set.update();
+            case Ask.Add add -> state + add.delta();
+            case Ask.CompareAndSet swap -> state == swap.expected() ? swap.update() : state;
+        };
         return new Next<>(after, new SharedLong.Change(state, after));
     }
 }

@@ -252,11 +252,10 @@ final class Planner implements AutoCloseable {
     }
 
     private OriginTls openTls(ServiceConfig config) {
-        String protocol =
-                switch (config.protocol()) {
-                    case HTTP1 -> ApplicationProtocolNames.HTTP_1_1;
-                    case HTTP2 -> ApplicationProtocolNames.HTTP_2;
-                };
+        String protocol = switch (config.protocol()) {
+            case HTTP1 -> ApplicationProtocolNames.HTTP_1_1;
+            case HTTP2 -> ApplicationProtocolNames.HTTP_2;
+        };
         TlsConfig tls = config.tls().orElseThrow();
         Optional<KeyFiles> local = tls.certificate()
                 .map(certificate -> new KeyFiles(certificate, tls.key().orElseThrow()));

@@ -40,21 +40,20 @@ final class AuditTarget {
     private AuditTarget() {}
 
     static String of(Message request) {
-        String text =
-                switch (request) {
-                    case RangeRequest range -> keys(range.getKey(), range.getRangeEnd());
-                    case PutRequest put -> keys(put.getKey(), ByteString.EMPTY);
-                    case DeleteRangeRequest delete -> keys(delete.getKey(), delete.getRangeEnd());
-                    case TxnRequest transaction -> steps(transaction, DEPTH_MAX);
-                    case WatchCreateRequest watch -> keys(watch.getKey(), watch.getRangeEnd());
-                    case LeaseGrantRequest grant -> "lease " + Long.toHexString(grant.getID());
-                    case LeaseRevokeRequest revoke -> "lease " + Long.toHexString(revoke.getID());
-                    case MemberAddRequest add -> String.join(",", add.getPeerURLsList());
-                    case MemberRemoveRequest remove -> "member " + Long.toHexString(remove.getID());
-                    case MemberPromoteRequest promote -> "member " + Long.toHexString(promote.getID());
+        String text = switch (request) {
+            case RangeRequest range -> keys(range.getKey(), range.getRangeEnd());
+            case PutRequest put -> keys(put.getKey(), ByteString.EMPTY);
+            case DeleteRangeRequest delete -> keys(delete.getKey(), delete.getRangeEnd());
+            case TxnRequest transaction -> steps(transaction, DEPTH_MAX);
+            case WatchCreateRequest watch -> keys(watch.getKey(), watch.getRangeEnd());
+            case LeaseGrantRequest grant -> "lease " + Long.toHexString(grant.getID());
+            case LeaseRevokeRequest revoke -> "lease " + Long.toHexString(revoke.getID());
+            case MemberAddRequest add -> String.join(",", add.getPeerURLsList());
+            case MemberRemoveRequest remove -> "member " + Long.toHexString(remove.getID());
+            case MemberPromoteRequest promote -> "member " + Long.toHexString(promote.getID());
 
-                    default -> ofAccount(request);
-                };
+            default -> ofAccount(request);
+        };
         return text.length() <= LENGTH_MAX ? text : text.substring(0, LENGTH_MAX) + "…";
     }
 

@@ -108,39 +108,38 @@ final class FakeProvider implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         String form = Bytes.wrap(exchange.getRequestBody().readAllBytes()).toUtf8();
-        Map<String, ?> response =
-                switch (down ? "" : exchange.getRequestURI().getPath()) {
-                    case "/.well-known/openid-configuration" ->
-                        Map.of(
-                                "issuer",
-                                issuer(),
-                                "jwks_uri",
-                                issuer() + "/keys",
-                                "authorization_endpoint",
-                                issuer() + "/authorize",
-                                "token_endpoint",
-                                issuer() + "/token",
-                                "device_authorization_endpoint",
-                                issuer() + "/device");
-                    case "/keys" -> {
-                        keyDownloads.incrementAndGet();
-                        yield new JWKSet(key).toJSONObject();
-                    }
-                    case "/device" ->
-                        Map.of(
-                                "device_code",
-                                grant("as=anna"),
-                                "user_code",
-                                "ABCD",
-                                "verification_uri",
-                                issuer(),
-                                "expires_in",
-                                60,
-                                "interval",
-                                1);
-                    case "/token" -> tokens(form);
-                    default -> Map.of("error", "temporarily_unavailable");
-                };
+        Map<String, ?> response = switch (down ? "" : exchange.getRequestURI().getPath()) {
+            case "/.well-known/openid-configuration" ->
+                Map.of(
+                        "issuer",
+                        issuer(),
+                        "jwks_uri",
+                        issuer() + "/keys",
+                        "authorization_endpoint",
+                        issuer() + "/authorize",
+                        "token_endpoint",
+                        issuer() + "/token",
+                        "device_authorization_endpoint",
+                        issuer() + "/device");
+            case "/keys" -> {
+                keyDownloads.incrementAndGet();
+                yield new JWKSet(key).toJSONObject();
+            }
+            case "/device" ->
+                Map.of(
+                        "device_code",
+                        grant("as=anna"),
+                        "user_code",
+                        "ABCD",
+                        "verification_uri",
+                        issuer(),
+                        "expires_in",
+                        60,
+                        "interval",
+                        1);
+            case "/token" -> tokens(form);
+            default -> Map.of("error", "temporarily_unavailable");
+        };
         byte[] body = Json.encode(response);
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.sendResponseHeaders(response.containsKey("error") ? 400 : 200, body.length);

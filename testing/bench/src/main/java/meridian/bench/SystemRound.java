@@ -193,15 +193,14 @@ final class SystemRound {
     }
 
     private Sample sample(Measure measure, LoadResults metrics) {
-        double value =
-                switch (measure.quantity()) {
-                    case OPERATIONS_PER_SECOND -> metrics.operationsPerSecond();
-                    case MEDIAN_MILLIS -> metrics.p50Millis();
-                    case TAIL_MILLIS -> metrics.p999Millis();
-                    case CPU_MICROS -> metrics.serverMicrosPerOperation();
-                    case SECONDS, KILOBYTES ->
-                        throw new IllegalArgumentException(measure.name() + " is not measured under load");
-                };
+        double value = switch (measure.quantity()) {
+            case OPERATIONS_PER_SECOND -> metrics.operationsPerSecond();
+            case MEDIAN_MILLIS -> metrics.p50Millis();
+            case TAIL_MILLIS -> metrics.p999Millis();
+            case CPU_MICROS -> metrics.serverMicrosPerOperation();
+            case SECONDS, KILOBYTES ->
+                throw new IllegalArgumentException(measure.name() + " is not measured under load");
+        };
         return new Sample(measure.name(), contender.name(), round, value, Optional.of(metrics));
     }
 }

@@ -143,21 +143,19 @@ final class Session implements AutoCloseable {
         String name = source.name();
         String scheme = name.substring(0, Math.max(0, name.indexOf("://")));
         Exports exports = new Exports(database, source, filter);
-        String table =
-                switch (scheme) {
-                    case "s3" -> new ObjectTable(this, source).table(filter);
-                    case "topic" -> records(exports.messages(), RecordTable.MESSAGE);
-                    case "keys" -> records(exports.keys(), RecordTable.KEY);
-                    case "jdbc" ->
-                        JdbcTable.of(
-                                context.call(QueryWorkerApi.CONNECTION, source), name, newFile(), database, filter);
-                    case "model" -> parquet(context.call(QueryWorkerApi.FETCH, source), name);
-                    case "" ->
-                        TelemetryTable.queriedAs(name)
-                                .map(each -> telemetry(each, exports.telemetry()))
-                                .orElseGet(() -> view(source));
-                    default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
-                };
+        String table = switch (scheme) {
+            case "s3" -> new ObjectTable(this, source).table(filter);
+            case "topic" -> records(exports.messages(), RecordTable.MESSAGE);
+            case "keys" -> records(exports.keys(), RecordTable.KEY);
+            case "jdbc" ->
+                JdbcTable.of(context.call(QueryWorkerApi.CONNECTION, source), name, newFile(), database, filter);
+            case "model" -> parquet(context.call(QueryWorkerApi.FETCH, source), name);
+            case "" ->
+                TelemetryTable.queriedAs(name)
+                        .map(each -> telemetry(each, exports.telemetry()))
+                        .orElseGet(() -> view(source));
+            default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
+        };
         database.execute("CREATE OR REPLACE VIEW " + DuckDb.identifier(name) + " AS FROM " + table);
     }
 

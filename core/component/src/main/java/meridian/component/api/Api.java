@@ -215,13 +215,12 @@ public final class Api {
     static String actionOf(String route) {
         String method = route.substring(0, route.indexOf(' '));
         String path = route.substring(method.length() + 1);
-        String verb =
-                switch (method) {
-                    case "GET" -> path.endsWith(ApiCall.NAME) ? "/show" : path.contains("/") ? "" : "/list";
-                    case "PUT" -> "/set";
-                    case "DELETE" -> "/delete";
-                    default -> path.endsWith(ApiCall.NAME) || !path.contains("/") ? "/create" : "";
-                };
+        String verb = switch (method) {
+            case "GET" -> path.endsWith(ApiCall.NAME) ? "/show" : path.contains("/") ? "" : "/list";
+            case "PUT" -> "/set";
+            case "DELETE" -> "/delete";
+            default -> path.endsWith(ApiCall.NAME) || !path.contains("/") ? "/create" : "";
+        };
         return Character.toUpperCase(path.charAt(0)) + path.substring(1).replace("/" + ApiCall.NAME, "") + verb;
     }
 

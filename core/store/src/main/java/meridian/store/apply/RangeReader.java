@@ -232,14 +232,13 @@ public final class RangeReader {
 
     /** Equal ones stay in the order of their keys. */
     private Comparator<Version> order() {
-        Comparator<KeyValue> target =
-                switch (query.sortTarget()) {
-                    case KEY -> Comparator.comparing(KeyValue::key);
-                    case VERSION -> Comparator.comparingLong(KeyValue::version);
-                    case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
-                    case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
-                    case VALUE -> Comparator.comparing(KeyValue::value);
-                };
+        Comparator<KeyValue> target = switch (query.sortTarget()) {
+            case KEY -> Comparator.comparing(KeyValue::key);
+            case VERSION -> Comparator.comparingLong(KeyValue::version);
+            case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
+            case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
+            case VALUE -> Comparator.comparing(KeyValue::value);
+        };
         Comparator<KeyValue> directed =
                 query.sortOrder() == RangeQuery.SortOrder.DESCENDING ? target.reversed() : target;
         return Comparator.comparing(Version::keyValue, directed.thenComparing(KeyValue::key));

@@ -97,14 +97,13 @@ public final class StoreAuthorizer {
 
     private Optional<StoreError> refusal(List<Operation> steps) {
         for (Operation step : steps) {
-            Optional<StoreError> refusal =
-                    switch (step) {
-                        case Operation.Put put -> refusal(put);
-                        case Operation.Delete(KeyRange range, boolean withPrevious) ->
-                            write(range).or(() -> withPrevious ? read(range) : Optional.empty());
-                        case Operation.Read(RangeQuery query) -> read(query.range());
-                        case Operation.Nested(Transaction nested) -> refusal(nested);
-                    };
+            Optional<StoreError> refusal = switch (step) {
+                case Operation.Put put -> refusal(put);
+                case Operation.Delete(KeyRange range, boolean withPrevious) ->
+                    write(range).or(() -> withPrevious ? read(range) : Optional.empty());
+                case Operation.Read(RangeQuery query) -> read(query.range());
+                case Operation.Nested(Transaction nested) -> refusal(nested);
+            };
             if (refusal.isPresent()) {
                 return refusal;
             }

@@ -58,12 +58,11 @@ public final class TransactionCheck {
 
     private static boolean anyEmpty(List<Operation> steps) {
         for (Operation step : steps) {
-            boolean empty =
-                    switch (step) {
-                        case Operation.Put put -> put.key().isEmpty();
-                        case Operation.Nested(Transaction nested) -> hasEmptyKey(nested);
-                        case Operation.Delete _, Operation.Read _ -> false;
-                    };
+            boolean empty = switch (step) {
+                case Operation.Put put -> put.key().isEmpty();
+                case Operation.Nested(Transaction nested) -> hasEmptyKey(nested);
+                case Operation.Delete _, Operation.Read _ -> false;
+            };
             if (empty) {
                 return true;
             }

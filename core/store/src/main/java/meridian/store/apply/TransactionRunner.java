@@ -195,13 +195,12 @@ public final class TransactionRunner {
     private Optional<StoreError> refusal(Path path) {
         int nested = 0;
         for (Operation step : path.steps) {
-            Optional<StoreError> refusal =
-                    switch (step) {
-                        case Operation.Put put -> refusal(put);
-                        case Operation.Read(RangeQuery query) -> refusal(query);
-                        case Operation.Delete delete -> refusal(delete);
-                        case Operation.Nested _ -> refusal(path.nested.get(nested++));
-                    };
+            Optional<StoreError> refusal = switch (step) {
+                case Operation.Put put -> refusal(put);
+                case Operation.Read(RangeQuery query) -> refusal(query);
+                case Operation.Delete delete -> refusal(delete);
+                case Operation.Nested _ -> refusal(path.nested.get(nested++));
+            };
             if (refusal.isPresent()) {
                 return refusal;
             }

@@ -35,11 +35,10 @@ sealed interface LeaseRpc {
     int CAPACITY = 16;
 
     default Bytes encode() {
-        int tag =
-                switch (this) {
-                    case Renew _ -> RENEW;
-                    case Remaining _ -> REMAINING;
-                };
+        int tag = switch (this) {
+            case Renew _ -> RENEW;
+            case Remaining _ -> REMAINING;
+        };
         return Bytes.wrap(new ByteWriter(CAPACITY).u8(tag).varint(id()).toArray());
     }
 

@@ -101,44 +101,37 @@ public final class ReplicaServer implements AutoCloseable {
     @SuppressWarnings("unchecked") // Each case has the query's own result type.
     <T> CompletableFuture<Reply<T>> query(Caller caller, Freshness freshness, Query<T> query) {
         sample.add(() -> RequestSample.keysOf(query));
-        CompletableFuture<?> reply =
-                switch (query) {
-                    case Query.Range(RangeQuery range) ->
-                        read(freshness, range.range().isSingle(), view -> range(view, caller, range));
-                    case Query.First first -> read(freshness, false, view -> first(view, caller, first));
-                    case Query.Evaluate(Part part) ->
-                        read(
-                                freshness,
-                                part.transaction().equals(Transaction.EMPTY),
-                                view -> evaluate(view, caller, part));
-                    case Query.Changes changes -> polls.poll(caller, freshness, changes);
-                    case Query.Browse(KeyBrowser.ListQuery list) ->
-                        read(
-                                freshness,
-                                false,
-                                view -> unless(
-                                        view.authorizer(caller).read(KeyRange.prefix(list.prefix())),
-                                        () -> done(view, view.list(list))));
-                    case Query.Versions(Bytes key, int limit) ->
-                        read(
-                                freshness,
-                                false,
-                                view -> unless(
-                                        refusal(view, caller, KeyRange.single(key), 0),
-                                        () -> done(view, view.history(key, limit))));
-                    case Query.KeepAlive(long lease) -> store.as(caller).keepAlive(lease);
-                    case Query.TimeToLive(long lease, boolean withKeys) ->
-                        store.as(caller).leaseStatus(lease, withKeys);
-                    case Query.Leases() -> store.as(caller).leases();
-                    case Query.MayUse use -> store.as(caller).mayUse(use.action(), use.range(), use.lease());
-                    case Query.Describe(long closed) -> reader.read(freshness, false, view -> describe(view, closed));
-                    case Query.Median() -> read(freshness, false, view -> done(view, view.median()));
-                    case Query.RequestMedian() ->
-                        read(
-                                freshness,
-                                false,
-                                view -> done(view, sample.median().filter(key -> !writes.mostlySpan(key))));
-                };
+        CompletableFuture<?> reply = switch (query) {
+            case Query.Range(RangeQuery range) ->
+                read(freshness, range.range().isSingle(), view -> range(view, caller, range));
+            case Query.First first -> read(freshness, false, view -> first(view, caller, first));
+            case Query.Evaluate(Part part) ->
+                read(freshness, part.transaction().equals(Transaction.EMPTY), view -> evaluate(view, caller, part));
+            case Query.Changes changes -> polls.poll(caller, freshness, changes);
+            case Query.Browse(KeyBrowser.ListQuery list) ->
+                read(
+                        freshness,
+                        false,
+                        view -> unless(
+                                view.authorizer(caller).read(KeyRange.prefix(list.prefix())),
+                                () -> done(view, view.list(list))));
+            case Query.Versions(Bytes key, int limit) ->
+                read(
+                        freshness,
+                        false,
+                        view -> unless(
+                                refusal(view, caller, KeyRange.single(key), 0),
+                                () -> done(view, view.history(key, limit))));
+            case Query.KeepAlive(long lease) -> store.as(caller).keepAlive(lease);
+            case Query.TimeToLive(long lease, boolean withKeys) ->
+                store.as(caller).leaseStatus(lease, withKeys);
+            case Query.Leases() -> store.as(caller).leases();
+            case Query.MayUse use -> store.as(caller).mayUse(use.action(), use.range(), use.lease());
+            case Query.Describe(long closed) -> reader.read(freshness, false, view -> describe(view, closed));
+            case Query.Median() -> read(freshness, false, view -> done(view, view.median()));
+            case Query.RequestMedian() ->
+                read(freshness, false, view -> done(view, sample.median().filter(key -> !writes.mostlySpan(key))));
+        };
         return untilClosed((CompletableFuture<Reply<T>>) reply, Replies.unavailable(CLOSED));
     }
 

@@ -82,16 +82,13 @@ final class ModelStore implements Model<ModelStore.Contents, ModelStore.Step, Ob
 
     private static boolean holds(Contents contents, Comparison comparison) {
         KeyValue found = contents.keys.get(comparison.range().start());
-        int order =
-                switch (comparison.target()) {
-                    case VALUE ->
-                        found == null ? Integer.MIN_VALUE : found.value().compareTo(comparison.value());
-                    case VERSION -> Long.compare(found == null ? 0 : found.version(), comparison.number());
-                    case CREATE_REVISION ->
-                        Long.compare(found == null ? 0 : found.createRevision(), comparison.number());
-                    case MOD_REVISION -> Long.compare(found == null ? 0 : found.modRevision(), comparison.number());
-                    case LEASE -> Long.compare(found == null ? 0 : found.lease(), comparison.number());
-                };
+        int order = switch (comparison.target()) {
+            case VALUE -> found == null ? Integer.MIN_VALUE : found.value().compareTo(comparison.value());
+            case VERSION -> Long.compare(found == null ? 0 : found.version(), comparison.number());
+            case CREATE_REVISION -> Long.compare(found == null ? 0 : found.createRevision(), comparison.number());
+            case MOD_REVISION -> Long.compare(found == null ? 0 : found.modRevision(), comparison.number());
+            case LEASE -> Long.compare(found == null ? 0 : found.lease(), comparison.number());
+        };
         boolean comparable = found != null || comparison.target() != Comparison.Target.VALUE;
         return comparable
                 && switch (comparison.relation()) {

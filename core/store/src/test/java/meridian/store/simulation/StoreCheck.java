@@ -170,12 +170,11 @@ final class StoreCheck {
     private static Optional<Bytes> value(Transaction transaction) {
         for (List<Operation> branch : List.of(transaction.then(), transaction.otherwise())) {
             for (Operation step : branch) {
-                Optional<Bytes> found =
-                        switch (step) {
-                            case Operation.Put put -> Optional.of(put.value());
-                            case Operation.Nested(Transaction inner) -> value(inner);
-                            case Operation.Read _, Operation.Delete _ -> Optional.empty();
-                        };
+                Optional<Bytes> found = switch (step) {
+                    case Operation.Put put -> Optional.of(put.value());
+                    case Operation.Nested(Transaction inner) -> value(inner);
+                    case Operation.Read _, Operation.Delete _ -> Optional.empty();
+                };
                 if (found.isPresent()) {
                     return found;
                 }

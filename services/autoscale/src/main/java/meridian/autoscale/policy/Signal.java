@@ -68,36 +68,30 @@ public record Signal(Type type, String subject, String qualifier, String statist
     }
 
     private static Signal read(Type type, Fields fields, Optional<Owner> ownService) {
-        String subject =
-                switch (type) {
-                    case CONCURRENCY, RATE, LATENCY ->
-                        ownService
-                                .map(own -> fields.optional(
-                                                "service",
-                                                Kinds.NAME,
-                                                "Its name in the gateway (default: this service's).")
-                                        .orElse(own.service))
-                                .orElseGet(() ->
-                                        fields.required("service", Kinds.NAME, "Its name in the gateway's file."));
-                    case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
-                    case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
-                    case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");
-                    case METRIC -> fields.required("name", Kinds.TEXT, "The metric.");
-                    case PROMQL ->
-                        fields.required("query", Kinds.TEXT, "Its result is the total load. $(REGION) is substituted.");
-                    case CPU, BUSY -> "";
-                };
-        String qualifier =
-                switch (type) {
-                    case LAG -> fields.required("group", Kinds.TEXT, "The consumer group.");
-                    case PROMQL -> fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.");
-                    case METRIC ->
-                        ownService
-                                .map(Owner::application)
-                                .orElseGet(() ->
-                                        fields.required("application", Kinds.NAME, "The application that sends it."));
-                    case CONCURRENCY, RATE, LATENCY, QUEUE, LIST, CPU, BUSY -> "";
-                };
+        String subject = switch (type) {
+            case CONCURRENCY, RATE, LATENCY ->
+                ownService
+                        .map(own -> fields.optional(
+                                        "service", Kinds.NAME, "Its name in the gateway (default: this service's).")
+                                .orElse(own.service))
+                        .orElseGet(() -> fields.required("service", Kinds.NAME, "Its name in the gateway's file."));
+            case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
+            case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
+            case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");
+            case METRIC -> fields.required("name", Kinds.TEXT, "The metric.");
+            case PROMQL ->
+                fields.required("query", Kinds.TEXT, "Its result is the total load. $(REGION) is substituted.");
+            case CPU, BUSY -> "";
+        };
+        String qualifier = switch (type) {
+            case LAG -> fields.required("group", Kinds.TEXT, "The consumer group.");
+            case PROMQL -> fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.");
+            case METRIC ->
+                ownService
+                        .map(Owner::application)
+                        .orElseGet(() -> fields.required("application", Kinds.NAME, "The application that sends it."));
+            case CONCURRENCY, RATE, LATENCY, QUEUE, LIST, CPU, BUSY -> "";
+        };
         String statistic = type == Type.METRIC
                 ? Kind.written(fields.value(
                         "statistic",

@@ -283,14 +283,13 @@ final class HashCommands {
         }
         long before = hash.end(field);
         boolean ends = before != ByteHash.NEVER;
-        boolean wanted =
-                switch (condition) {
-                    case "nx" -> !ends;
-                    case "xx" -> ends;
-                    case "gt" -> ends && end > before;
-                    case "lt" -> !ends || end < before;
-                    default -> true;
-                };
+        boolean wanted = switch (condition) {
+            case "nx" -> !ends;
+            case "xx" -> ends;
+            case "gt" -> ends && end > before;
+            case "lt" -> !ends || end < before;
+            default -> true;
+        };
         if (!wanted) {
             return 0;
         }

@@ -500,12 +500,11 @@ final class SortedSetCommands {
     private static void popMany(Call call, int place, @Nullable Double seconds) {
         List<byte[]> keys = ListCommands.countedKeys(call, place);
         int next = place + 1 + keys.size();
-        boolean lowest =
-                switch (call.option(next).toLowerCase(Locale.ROOT)) {
-                    case "min" -> true;
-                    case "max" -> false;
-                    default -> throw CommandError.syntax();
-                };
+        boolean lowest = switch (call.option(next).toLowerCase(Locale.ROOT)) {
+            case "min" -> true;
+            case "max" -> false;
+            default -> throw CommandError.syntax();
+        };
         long count = ListCommands.count(call, next + 1);
         for (byte[] key : keys) {
             SortedSet set = set(call, key);

@@ -65,17 +65,16 @@ enum PackedList {
     private static byte[] ofListpack(ByteBuffer in) {
         int start = in.position();
         int first = u8(in);
-        byte[] element =
-                switch (first >> 4) {
-                    case 8, 9, 0xa, 0xb -> RdbInput.take(in, first & 0x3f);
-                    case 0xc, 0xd -> RdbInput.digits(((first << Byte.SIZE) | u8(in)) << 19 >> 19);
-                    case 0xe -> RdbInput.take(in, ((first & 0xf) << Byte.SIZE) | u8(in));
-                    case 0xf ->
-                        first == 0xf0
-                                ? RdbInput.take(in, RdbInput.integer(in, Integer.BYTES))
-                                : integer(in, first >= 0xf4 ? Long.BYTES : first - 0xef);
-                    default -> RdbInput.digits(first);
-                };
+        byte[] element = switch (first >> 4) {
+            case 8, 9, 0xa, 0xb -> RdbInput.take(in, first & 0x3f);
+            case 0xc, 0xd -> RdbInput.digits(((first << Byte.SIZE) | u8(in)) << 19 >> 19);
+            case 0xe -> RdbInput.take(in, ((first & 0xf) << Byte.SIZE) | u8(in));
+            case 0xf ->
+                first == 0xf0
+                        ? RdbInput.take(in, RdbInput.integer(in, Integer.BYTES))
+                        : integer(in, first >= 0xf4 ? Long.BYTES : first - 0xef);
+            default -> RdbInput.digits(first);
+        };
         int length = in.position() - start;
         long stored = 0;
         while (stored < length) {

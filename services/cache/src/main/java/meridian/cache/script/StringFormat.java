@@ -46,32 +46,28 @@ final class StringFormat {
     /** @param precision negative if there is none */
     private record Specifier(String flags, int width, int precision, String conversion) {
         String format(LuaValue value) {
-            String text =
-                    switch (conversion) {
-                        case "d", "i" -> signed(Long.toString((long) value.checkdouble()), true);
-                        case "u" -> number("", digits(Long.toUnsignedString((long) value.checkdouble())), true);
-                        case "o" ->
-                            number(
-                                    flags.contains("#") ? "0" : "",
-                                    digits(Long.toOctalString((long) value.checkdouble())),
-                                    true);
-                        case "x", "X" ->
-                            number(
-                                    flags.contains("#") ? "0x" : "",
-                                    digits(Long.toHexString((long) value.checkdouble())),
-                                    true);
-                        case "e", "E", "f", "g", "G" ->
-                            signed(
-                                    NumberFormat.format(
-                                            Character.toLowerCase(conversion.charAt(0)),
-                                            value.checkdouble(),
-                                            precision < 0 ? DEFAULT_PRECISION : precision),
-                                    false);
-                        case "c" -> pad(Character.toString(value.checkint() & 0xFF));
-                        case "s" -> pad(truncated(latin(value)));
-                        case "q" -> quoted(latin(value));
-                        default -> throw new LuaError("invalid option '%" + conversion + "' to 'format'");
-                    };
+            String text = switch (conversion) {
+                case "d", "i" -> signed(Long.toString((long) value.checkdouble()), true);
+                case "u" -> number("", digits(Long.toUnsignedString((long) value.checkdouble())), true);
+                case "o" ->
+                    number(
+                            flags.contains("#") ? "0" : "",
+                            digits(Long.toOctalString((long) value.checkdouble())),
+                            true);
+                case "x", "X" ->
+                    number(flags.contains("#") ? "0x" : "", digits(Long.toHexString((long) value.checkdouble())), true);
+                case "e", "E", "f", "g", "G" ->
+                    signed(
+                            NumberFormat.format(
+                                    Character.toLowerCase(conversion.charAt(0)),
+                                    value.checkdouble(),
+                                    precision < 0 ? DEFAULT_PRECISION : precision),
+                            false);
+                case "c" -> pad(Character.toString(value.checkint() & 0xFF));
+                case "s" -> pad(truncated(latin(value)));
+                case "q" -> quoted(latin(value));
+                default -> throw new LuaError("invalid option '%" + conversion + "' to 'format'");
+            };
             return Character.isUpperCase(conversion.charAt(0)) ? text.toUpperCase(Locale.ROOT) : text;
         }
 

@@ -80,12 +80,11 @@ final class Compressor implements AutoCloseable {
 
     private Optional<Body> compress(byte[] content, Encoding encoding) {
         try {
-            byte[] compressed =
-                    switch (encoding) {
-                        case BR -> brotli(content);
-                        case ZSTD -> Zstd.compress(content, ZSTD_LEVEL);
-                        case GZIP -> gzip(content);
-                    };
+            byte[] compressed = switch (encoding) {
+                case BR -> brotli(content);
+                case ZSTD -> Zstd.compress(content, ZSTD_LEVEL);
+                case GZIP -> gzip(content);
+            };
             return compressed.length < content.length ? Optional.of(new Body(budget, compressed)) : Optional.empty();
         } catch (IOException | RuntimeException | LinkageError e) {
             // Two of them need a native library, which not every platform has.

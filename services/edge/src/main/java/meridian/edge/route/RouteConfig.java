@@ -74,12 +74,11 @@ public record RouteConfig(
 
     private static Stream<Template> templates(
             Destination destination, Optional<Template> rewrite, HeaderEdits request, HeaderEdits response) {
-        Stream<Template> target =
-                switch (destination) {
-                    case Destination.Redirect redirect -> Stream.of(redirect.to());
-                    case Destination.Subject(Template subject) -> Stream.of(subject);
-                    case Destination.Services _, Destination.Fixed _, Destination.Folder _ -> Stream.empty();
-                };
+        Stream<Template> target = switch (destination) {
+            case Destination.Redirect redirect -> Stream.of(redirect.to());
+            case Destination.Subject(Template subject) -> Stream.of(subject);
+            case Destination.Services _, Destination.Fixed _, Destination.Folder _ -> Stream.empty();
+        };
         return Stream.of(target, rewrite.stream(), request.templates(), response.templates())
                 .flatMap(each -> each);
     }

@@ -44,11 +44,10 @@ public final class Attempt implements Choice {
         Invariant.check(!over, "an attempt ended twice");
         over = true;
         boolean hasResponse = status != 0;
-        boolean isBroken =
-                switch (ending) {
-                    case COMPLETE, CLIENT_LEFT -> false;
-                    case CONNECT_FAILED, TIMED_OUT, BROKEN -> true;
-                };
+        boolean isBroken = switch (ending) {
+            case COMPLETE, CLIENT_LEFT -> false;
+            case CONNECT_FAILED, TIMED_OUT, BROKEN -> true;
+        };
         if (!hasResponse && !isBroken) {
             member.endpoint().ended();
             service.left(retry);

@@ -24,11 +24,10 @@ public final class AccessLog implements RequestObserver, AutoCloseable {
 
     /** @throws IllegalArgumentException when the file cannot be written */
     public static AccessLog open(AccessLogConfig config, Disk disk, Clock clock) {
-        LineLog.Format<Taken> format =
-                switch (config.format()) {
-                    case COMBINED -> new CombinedLines();
-                    case JSON -> new JsonLines();
-                };
+        LineLog.Format<Taken> format = switch (config.format()) {
+            case COMBINED -> new CombinedLines();
+            case JSON -> new JsonLines();
+        };
         LineLog.Bounds bounds = new LineLog.Bounds(config.fileMax(), config.filesKept(), config.waitingMax());
         try {
             return new AccessLog(

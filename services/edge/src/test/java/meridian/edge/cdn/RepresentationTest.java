@@ -139,12 +139,11 @@ class RepresentationTest extends WithCachingGateway {
                 .containsEntry("vary", "accept-encoding")
                 .containsEntry("etag", "W/\"a\"");
         InputStream compressed = new ByteArrayInputStream(first.body());
-        try (InputStream in =
-                switch (coding) {
-                    case "br" -> new BrotliInputStream(compressed);
-                    case "zstd" -> new ZstdInputStream(compressed);
-                    default -> new GZIPInputStream(compressed);
-                }) {
+        try (InputStream in = switch (coding) {
+            case "br" -> new BrotliInputStream(compressed);
+            case "zstd" -> new ZstdInputStream(compressed);
+            default -> new GZIPInputStream(compressed);
+        }) {
             assertThat(in).hasContent(TEXT);
         }
         assertThat(client.get("/", "Accept-Encoding: " + coding).body()).isEqualTo(first.body());

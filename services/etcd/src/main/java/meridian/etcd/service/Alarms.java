@@ -63,11 +63,10 @@ final class Alarms {
 
     /** As etcd prints an alarm among the errors of a status. */
     static String text(Replicator.Status group, Alarm alarm) {
-        String kind =
-                switch (alarm.kind()) {
-                    case NO_SPACE -> "NOSPACE";
-                    case CORRUPT -> "CORRUPT";
-                };
+        String kind = switch (alarm.kind()) {
+            case NO_SPACE -> "NOSPACE";
+            case CORRUPT -> "CORRUPT";
+        };
         return "memberID:" + Long.toUnsignedString(Identity.number(group, alarm.node())) + " alarm:" + kind + " ";
     }
 

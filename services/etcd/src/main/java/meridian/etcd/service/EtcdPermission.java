@@ -27,13 +27,12 @@ public final class EtcdPermission {
     }
 
     static Permission read(io.etcd.jetcd.api.Permission permission) {
-        Permission.Action action =
-                switch (permission.getPermType()) {
-                    case READ -> Permission.Action.READ;
-                    case WRITE -> Permission.Action.WRITE;
-                    case READWRITE -> Permission.Action.READ_WRITE;
-                    case UNRECOGNIZED -> throw EtcdErrors.because(EtcdErrors.PERMISSION_NOT_GIVEN);
-                };
+        Permission.Action action = switch (permission.getPermType()) {
+            case READ -> Permission.Action.READ;
+            case WRITE -> Permission.Action.WRITE;
+            case READWRITE -> Permission.Action.READ_WRITE;
+            case UNRECOGNIZED -> throw EtcdErrors.because(EtcdErrors.PERMISSION_NOT_GIVEN);
+        };
         return new Permission(
                 action, ByteStrings.toBytes(permission.getKey()), ByteStrings.toBytes(permission.getRangeEnd()));
     }

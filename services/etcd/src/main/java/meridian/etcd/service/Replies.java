@@ -97,12 +97,10 @@ final class Replies {
     }
 
     static Event event(WatchEvent event) {
-        Event.Builder translated =
-                switch (event.kind()) {
-                    case PUT -> Event.newBuilder().setType(Event.EventType.PUT).setKv(keyValue(event.keyValue()));
-                    case DELETE ->
-                        Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted(event.keyValue()));
-                };
+        Event.Builder translated = switch (event.kind()) {
+            case PUT -> Event.newBuilder().setType(Event.EventType.PUT).setKv(keyValue(event.keyValue()));
+            case DELETE -> Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted(event.keyValue()));
+        };
         if (event.previous().isPresent()) {
             translated.setPrevKv(keyValue(event.previous().get()));
         }

@@ -106,12 +106,11 @@ public record EtcdSnapshot(Disk disk, Path file) {
     }
 
     private static Permission permission(io.etcd.jetcd.api.Permission granted) {
-        Permission.Action kind =
-                switch (granted.getPermType()) {
-                    case READ -> Permission.Action.READ;
-                    case WRITE -> Permission.Action.WRITE;
-                    case READWRITE, UNRECOGNIZED -> Permission.Action.READ_WRITE;
-                };
+        Permission.Action kind = switch (granted.getPermType()) {
+            case READ -> Permission.Action.READ;
+            case WRITE -> Permission.Action.WRITE;
+            case READWRITE, UNRECOGNIZED -> Permission.Action.READ_WRITE;
+        };
         return new Permission(kind, bytes(granted.getKey()), bytes(granted.getRangeEnd()));
     }
 

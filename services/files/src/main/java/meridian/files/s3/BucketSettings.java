@@ -60,20 +60,16 @@ record BucketSettings(Buckets buckets, S3Access access, Supplier<ResidencyTable>
         String document = request.document();
         S3Error.EntityTooLarge.unless(
                 Bytes.utf8(document).length() <= BYTES_MAX, "A bucket configuration is limited to 16 KiB.");
-        String text =
-                switch (setting) {
-                    case Versioning -> versioning(Xml.parse(document));
-                    case Quota ->
-                        Long.toString(S3Request.number(Xml.parse(document).text("Bytes")));
-                    case Tagging -> ObjectHeaders.tags(Xml.parse(document)).isEmpty() ? "" : document;
-                    case Cors ->
-                        Xml.parse(document).only("CORSRule").all("CORSRule").isEmpty() ? "" : document;
-                    case Lifecycle -> LifecycleRule.validate(document);
-                    case Policy ->
-                        BucketPolicy.parse(request.name.bucket(), document).isEmpty() ? "" : document;
-                    case Website -> Website.index(document).isEmpty() ? "" : document;
-                    case Notification -> notification(request.signed.caller(), request.name, document);
-                };
+        String text = switch (setting) {
+            case Versioning -> versioning(Xml.parse(document));
+            case Quota -> Long.toString(S3Request.number(Xml.parse(document).text("Bytes")));
+            case Tagging -> ObjectHeaders.tags(Xml.parse(document)).isEmpty() ? "" : document;
+            case Cors -> Xml.parse(document).only("CORSRule").all("CORSRule").isEmpty() ? "" : document;
+            case Lifecycle -> LifecycleRule.validate(document);
+            case Policy -> BucketPolicy.parse(request.name.bucket(), document).isEmpty() ? "" : document;
+            case Website -> Website.index(document).isEmpty() ? "" : document;
+            case Notification -> notification(request.signed.caller(), request.name, document);
+        };
         buckets.change(request.name.bucket(), bucket -> bucket.with(setting.word(), text));
         request.respond(200);
     }

@@ -51,13 +51,12 @@ abstract class FlowCommand extends RemoteCommand {
         void forPipeline(ClusterConnection cluster, String name, Screen screen) {
             for (int pendingPolls = 0; !waiting.isSkipped(); LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
                 FlowApi.Status status = statusAfterChange(cluster, name, screen);
-                boolean waits =
-                        switch (status.state()) {
-                            case PENDING -> ++pendingPolls < PENDING_MAX.dividedBy(POLL_INTERVAL);
-                            case STARTING, STOPPING -> true;
-                            case RUNNING -> status.batch();
-                            case DEGRADED, RESTARTING, PAUSED, STOPPED, FINISHED, PACKAGED, FAILED -> false;
-                        };
+                boolean waits = switch (status.state()) {
+                    case PENDING -> ++pendingPolls < PENDING_MAX.dividedBy(POLL_INTERVAL);
+                    case STARTING, STOPPING -> true;
+                    case RUNNING -> status.batch();
+                    case DEGRADED, RESTARTING, PAUSED, STOPPED, FINISHED, PACKAGED, FAILED -> false;
+                };
                 if (!waits && !StatusText.reason(status).isEmpty()) {
                     throw new Failure(StatusText.headline(status) + " " + StatusText.reason(status));
                 }

@@ -169,12 +169,11 @@ public final class RoleAuthorizer implements Authorizer {
     }
 
     private static Need need(ResourceType type, AclOperation operation) {
-        Permission.Action action =
-                switch (operation) {
-                    case READ, DESCRIBE, DESCRIBE_CONFIGS -> Permission.Action.READ;
-                    case WRITE -> Permission.Action.WRITE;
-                    default -> Permission.Action.ADMIN;
-                };
+        Permission.Action action = switch (operation) {
+            case READ, DESCRIBE, DESCRIBE_CONFIGS -> Permission.Action.READ;
+            case WRITE -> Permission.Action.WRITE;
+            default -> Permission.Action.ADMIN;
+        };
         return switch (type) {
             case TOPIC -> new Need(TOPIC, action);
             case GROUP -> new Need(GROUP, action);
@@ -244,24 +243,22 @@ public final class RoleAuthorizer implements Authorizer {
      * ranges.
      */
     private static Stream<AclBinding> bindings(String user, Permission permission) {
-        ResourceType type =
-                switch (permission.kind()) {
-                    case TOPIC -> ResourceType.TOPIC;
-                    case GROUP -> ResourceType.GROUP;
-                    case TRANSACTION -> ResourceType.TRANSACTIONAL_ID;
-                    case CLUSTER -> ResourceType.CLUSTER;
-                    default -> ResourceType.UNKNOWN;
-                };
+        ResourceType type = switch (permission.kind()) {
+            case TOPIC -> ResourceType.TOPIC;
+            case GROUP -> ResourceType.GROUP;
+            case TRANSACTION -> ResourceType.TRANSACTIONAL_ID;
+            case CLUSTER -> ResourceType.CLUSTER;
+            default -> ResourceType.UNKNOWN;
+        };
         if (type == ResourceType.UNKNOWN) {
             return Stream.of();
         }
-        Stream<AclOperation> operations =
-                switch (permission.action()) {
-                    case READ -> Stream.of(AclOperation.READ);
-                    case WRITE -> Stream.of(AclOperation.WRITE);
-                    case READ_WRITE -> Stream.of(AclOperation.READ, AclOperation.WRITE);
-                    case ADMIN -> Stream.of(AclOperation.ALL);
-                };
+        Stream<AclOperation> operations = switch (permission.action()) {
+            case READ -> Stream.of(AclOperation.READ);
+            case WRITE -> Stream.of(AclOperation.WRITE);
+            case READ_WRITE -> Stream.of(AclOperation.READ, AclOperation.WRITE);
+            case ADMIN -> Stream.of(AclOperation.ALL);
+        };
         return pattern(type, permission).stream()
                 .flatMap(pattern -> operations.map(operation -> new AclBinding(
                         pattern,

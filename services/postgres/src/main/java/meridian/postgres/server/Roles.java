@@ -281,18 +281,17 @@ public final class Roles {
 
     private String grant(String role, Login.Rights rights) {
         String alter = "ALTER ROLE " + role;
-        String granted =
-                switch (rights) {
-                    case NONE -> alter + " NOLOGIN";
-                    case READ -> "GRANT " + READERS + " TO " + role;
-                    case WRITE -> "GRANT " + WRITERS + " TO " + role;
-                    case READ_WRITE -> "GRANT " + READERS + ", " + WRITERS + " TO " + role;
-                    // All admins create their objects as the owner, so that each can alter them.
-                    case ADMIN ->
-                        "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER + ";" + alter
-                                + " REPLICATION CREATEDB CREATEROLE";
-                    case SUPERUSER -> alter + " SUPERUSER";
-                };
+        String granted = switch (rights) {
+            case NONE -> alter + " NOLOGIN";
+            case READ -> "GRANT " + READERS + " TO " + role;
+            case WRITE -> "GRANT " + WRITERS + " TO " + role;
+            case READ_WRITE -> "GRANT " + READERS + ", " + WRITERS + " TO " + role;
+            // All admins create their objects as the owner, so that each can alter them.
+            case ADMIN ->
+                "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER + ";" + alter
+                        + " REPLICATION CREATEDB CREATEROLE";
+            case SUPERUSER -> alter + " SUPERUSER";
+        };
         return String.join(
                 ";",
                 "SET LOCAL log_min_messages = error",

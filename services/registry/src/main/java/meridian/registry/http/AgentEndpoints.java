@@ -123,12 +123,11 @@ record AgentEndpoints(Topology topology, CheckConfig config, CheckRunner runner)
             throw RegistryException.notFound("Service " + call.name() + " not found");
         }
         Health worst = Health.worst(entries.stream().map(ServiceEntry::health));
-        int status =
-                switch (worst) {
-                    case PASSING -> AdminResponse.OK;
-                    case WARNING -> HttpResponseStatus.TOO_MANY_REQUESTS.code();
-                    case CRITICAL -> AdminResponse.UNAVAILABLE;
-                };
+        int status = switch (worst) {
+            case PASSING -> AdminResponse.OK;
+            case WARNING -> HttpResponseStatus.TOO_MANY_REQUESTS.code();
+            case CRITICAL -> AdminResponse.UNAVAILABLE;
+        };
         Iterator<?> json = entries.stream()
                 .map(entry -> Map.of(
                         "AggregatedStatus",

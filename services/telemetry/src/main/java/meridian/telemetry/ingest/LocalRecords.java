@@ -174,15 +174,12 @@ public final class LocalRecords implements AutoCloseable {
 
     /** Returns false if the records were refused. Those of a deleted application are discarded. */
     private boolean send(Group group, List<String> records) {
-        String template =
-                switch (group.signal) {
-                    case TRACES ->
-                        "{\"resourceSpans\":[{\"resource\":%s,\"scopeSpans\":[{\"scope\":%s,\"spans\":%s}]}]}";
-                    case LOGS ->
-                        "{\"resourceLogs\":[{\"resource\":%s,\"scopeLogs\":[{\"scope\":%s,\"logRecords\":%s}]}]}";
-                    case METRICS ->
-                        "{\"resourceMetrics\":[{\"resource\":%s,\"scopeMetrics\":[{\"scope\":%s,\"metrics\":%s}]}]}";
-                };
+        String template = switch (group.signal) {
+            case TRACES -> "{\"resourceSpans\":[{\"resource\":%s,\"scopeSpans\":[{\"scope\":%s,\"spans\":%s}]}]}";
+            case LOGS -> "{\"resourceLogs\":[{\"resource\":%s,\"scopeLogs\":[{\"scope\":%s,\"logRecords\":%s}]}]}";
+            case METRICS ->
+                "{\"resourceMetrics\":[{\"resource\":%s,\"scopeMetrics\":[{\"scope\":%s,\"metrics\":%s}]}]}";
+        };
         String json = template.formatted(
                 withAttributes(resourceOf(group.source)), Json.object().put("name", "meridian"), records);
         try {

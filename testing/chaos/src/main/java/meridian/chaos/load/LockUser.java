@@ -160,13 +160,12 @@ final class LockUser implements Runnable {
                 .addSuccess(EtcdMessages.put(guarded, value))
                 .build();
         long requested = TICKER.nanos();
-        LockChecker.Completion ending =
-                switch (anyNode().transact(request, TIMEOUT)) {
-                    case Reply.Responded<TxnResponse>(TxnResponse response, long _) ->
-                        response.getSucceeded() ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;
-                    case Reply.Never<TxnResponse> _ -> LockChecker.Completion.REFUSED;
-                    case Reply.Unknown<TxnResponse> _ -> LockChecker.Completion.UNKNOWN;
-                };
+        LockChecker.Completion ending = switch (anyNode().transact(request, TIMEOUT)) {
+            case Reply.Responded<TxnResponse>(TxnResponse response, long _) ->
+                response.getSucceeded() ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;
+            case Reply.Never<TxnResponse> _ -> LockChecker.Completion.REFUSED;
+            case Reply.Unknown<TxnResponse> _ -> LockChecker.Completion.UNKNOWN;
+        };
         notes.add(new LockChecker.Write(held.fence(), value, ending), requested);
     }
 

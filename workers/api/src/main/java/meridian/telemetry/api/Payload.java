@@ -25,12 +25,11 @@ public record Payload(Signal signal, boolean isJson, boolean isGzipped, long rec
         }
 
         public String grpcPath() {
-            String service =
-                    switch (this) {
-                        case TRACES -> "trace.v1.Trace";
-                        case LOGS -> "logs.v1.Logs";
-                        case METRICS -> "metrics.v1.Metrics";
-                    };
+            String service = switch (this) {
+                case TRACES -> "trace.v1.Trace";
+                case LOGS -> "logs.v1.Logs";
+                case METRICS -> "metrics.v1.Metrics";
+            };
             return "/opentelemetry.proto.collector." + service + "Service/Export";
         }
     }

@@ -91,16 +91,15 @@ public final class ConnectorTask extends RichParallelSourceFunction<Boolean> {
                 NodeClient.ofTask(launch.environment()),
                 publishedReport(),
                 ended::completeExceptionally)) {
-            CompletableFuture<?> done =
-                    switch (phase) {
-                        case BEFORE -> connectors.startSources(share, false);
-                        case DURING -> {
-                            connectors.startSources(share, true);
-                            connectors.startSinks(share);
-                            yield ended;
-                        }
-                        case AFTER -> connectors.finishDeliveries(share);
-                    };
+            CompletableFuture<?> done = switch (phase) {
+                case BEFORE -> connectors.startSources(share, false);
+                case DURING -> {
+                    connectors.startSources(share, true);
+                    connectors.startSinks(share);
+                    yield ended;
+                }
+                case AFTER -> connectors.finishDeliveries(share);
+            };
             CompletableFuture.anyOf(done, ended).join();
         }
     }

@@ -38,38 +38,31 @@ final class AvroValues {
     static Converter converter(LogicalType type, Schema schema, String path) {
         boolean isText = type.is(LogicalTypeFamily.CHARACTER_STRING);
         String logical = AvroCodec.logicalType(schema);
-        Converter converter =
-                switch (schema.getType()) {
-                    case NULL -> null;
-                    case BOOLEAN -> when(type.is(LogicalTypeRoot.BOOLEAN), value -> value);
-                    case INT ->
-                        logical.equals("date")
-                                ? when(type.is(LogicalTypeRoot.DATE), value -> (int) ((LocalDate) value).toEpochDay())
-                                : number(type, Integer.class);
-                    case LONG ->
-                        logical.contains("timestamp-")
-                                ? when(
-                                        type.is(LogicalTypeFamily.TIMESTAMP),
-                                        timestamp(AvroCodec.unitsPerSecond(logical)))
-                                : number(type, Long.class);
-                    case FLOAT -> number(type, Float.class);
-                    case DOUBLE -> number(type, Double.class);
-                    case STRING -> when(isText, value -> value);
-                    case ENUM ->
-                        when(isText, value -> {
-                            checkArgument(
-                                    schema.hasEnumSymbol((String) value),
-                                    "the enum of %s has no value %s",
-                                    path,
-                                    value);
-                            return new GenericData.EnumSymbol(schema, value);
-                        });
-                    case BYTES, FIXED -> binary(type, schema, path);
-                    case UNION -> union(type, schema, path);
-                    case RECORD -> type instanceof RowType row ? record(row, schema, path) : null;
-                    case ARRAY -> type instanceof ArrayType array ? array(array, schema.getElementType(), path) : null;
-                    case MAP -> type instanceof MapType map ? map(map, schema.getValueType(), path) : null;
-                };
+        Converter converter = switch (schema.getType()) {
+            case NULL -> null;
+            case BOOLEAN -> when(type.is(LogicalTypeRoot.BOOLEAN), value -> value);
+            case INT ->
+                logical.equals("date")
+                        ? when(type.is(LogicalTypeRoot.DATE), value -> (int) ((LocalDate) value).toEpochDay())
+                        : number(type, Integer.class);
+            case LONG ->
+                logical.contains("timestamp-")
+                        ? when(type.is(LogicalTypeFamily.TIMESTAMP), timestamp(AvroCodec.unitsPerSecond(logical)))
+                        : number(type, Long.class);
+            case FLOAT -> number(type, Float.class);
+            case DOUBLE -> number(type, Double.class);
+            case STRING -> when(isText, value -> value);
+            case ENUM ->
+                when(isText, value -> {
+                    checkArgument(schema.hasEnumSymbol((String) value), "the enum of %s has no value %s", path, value);
+                    return new GenericData.EnumSymbol(schema, value);
+                });
+            case BYTES, FIXED -> binary(type, schema, path);
+            case UNION -> union(type, schema, path);
+            case RECORD -> type instanceof RowType row ? record(row, schema, path) : null;
+            case ARRAY -> type instanceof ArrayType array ? array(array, schema.getElementType(), path) : null;
+            case MAP -> type instanceof MapType map ? map(map, schema.getValueType(), path) : null;
+        };
         if (converter == null) {
             throw Converter.mismatch(
                     path,

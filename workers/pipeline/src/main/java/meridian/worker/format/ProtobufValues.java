@@ -95,36 +95,35 @@ final class ProtobufValues {
 
     private static Converter single(LogicalType type, FieldDescriptor field, String path) {
         boolean isText = type.is(LogicalTypeFamily.CHARACTER_STRING);
-        Converter converter =
-                switch (field.getJavaType()) {
-                    case INT ->
-                        ProtobufCodec.isUnsigned(field)
-                                ? when(type.is(LogicalTypeFamily.INTEGER_NUMERIC), value ->
-                                        (int) unsigned(value, 0xffffffffL, path))
-                                : number(type, Integer.class);
-                    case LONG ->
-                        ProtobufCodec.isUnsigned(field)
-                                ? when(
-                                        type.is(LogicalTypeFamily.INTEGER_NUMERIC),
-                                        value -> unsigned(value, Long.MAX_VALUE, path))
-                                : number(type, Long.class);
-                    case FLOAT -> number(type, Float.class);
-                    case DOUBLE -> number(type, Double.class);
-                    case BOOLEAN -> when(type.is(LogicalTypeRoot.BOOLEAN), value -> value);
-                    case STRING -> when(isText, value -> value);
-                    case BYTE_STRING ->
-                        when(type.is(LogicalTypeFamily.BINARY_STRING), value -> ByteString.copyFrom((byte[]) value));
-                    case ENUM ->
-                        when(
-                                isText,
-                                value -> Optional.ofNullable(field.getEnumType().findValueByName((String) value))
-                                        .orElseThrow(() -> new IllegalArgumentException(
-                                                "the enum of " + path + " has no value " + value)));
-                    case MESSAGE ->
-                        type instanceof RowType row
-                                ? row(row, field.getMessageType(), path)
-                                : wellKnown(type, field.getMessageType(), path);
-                };
+        Converter converter = switch (field.getJavaType()) {
+            case INT ->
+                ProtobufCodec.isUnsigned(field)
+                        ? when(type.is(LogicalTypeFamily.INTEGER_NUMERIC), value ->
+                                (int) unsigned(value, 0xffffffffL, path))
+                        : number(type, Integer.class);
+            case LONG ->
+                ProtobufCodec.isUnsigned(field)
+                        ? when(
+                                type.is(LogicalTypeFamily.INTEGER_NUMERIC),
+                                value -> unsigned(value, Long.MAX_VALUE, path))
+                        : number(type, Long.class);
+            case FLOAT -> number(type, Float.class);
+            case DOUBLE -> number(type, Double.class);
+            case BOOLEAN -> when(type.is(LogicalTypeRoot.BOOLEAN), value -> value);
+            case STRING -> when(isText, value -> value);
+            case BYTE_STRING ->
+                when(type.is(LogicalTypeFamily.BINARY_STRING), value -> ByteString.copyFrom((byte[]) value));
+            case ENUM ->
+                when(
+                        isText,
+                        value -> Optional.ofNullable(field.getEnumType().findValueByName((String) value))
+                                .orElseThrow(() -> new IllegalArgumentException(
+                                        "the enum of " + path + " has no value " + value)));
+            case MESSAGE ->
+                type instanceof RowType row
+                        ? row(row, field.getMessageType(), path)
+                        : wellKnown(type, field.getMessageType(), path);
+        };
         if (converter == null) {
             throw Converter.mismatch(
                     path,

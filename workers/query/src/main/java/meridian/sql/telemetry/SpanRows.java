@@ -106,29 +106,26 @@ final class SpanRows {
 
     private static Peer peerOf(Span.SpanKind kind, Map<String, String> attributes) {
         String system = Values.first(attributes, "db.system.name", "db.system");
-        Peer peer =
-                switch (kind) {
-                    case SPAN_KIND_SERVER -> new Peer("service", Values.first(attributes, Attributes.UPSTREAM));
-                    case SPAN_KIND_PRODUCER, SPAN_KIND_CONSUMER ->
-                        new Peer(
-                                "topic",
-                                Values.first(attributes, "messaging.destination.name", "messaging.destination"));
-                    case SPAN_KIND_CLIENT ->
-                        system.isEmpty()
-                                ? new Peer(
-                                        "external",
-                                        Values.first(
-                                                attributes,
-                                                "service.peer.name",
-                                                "peer.service",
-                                                "rpc.service",
-                                                "server.address",
-                                                "net.peer.name"))
-                                : new Peer(
-                                        "database",
-                                        (system + " " + Values.first(attributes, "db.namespace", "db.name")).strip());
-                    case SPAN_KIND_INTERNAL, SPAN_KIND_UNSPECIFIED, UNRECOGNIZED -> new Peer("", "");
-                };
+        Peer peer = switch (kind) {
+            case SPAN_KIND_SERVER -> new Peer("service", Values.first(attributes, Attributes.UPSTREAM));
+            case SPAN_KIND_PRODUCER, SPAN_KIND_CONSUMER ->
+                new Peer("topic", Values.first(attributes, "messaging.destination.name", "messaging.destination"));
+            case SPAN_KIND_CLIENT ->
+                system.isEmpty()
+                        ? new Peer(
+                                "external",
+                                Values.first(
+                                        attributes,
+                                        "service.peer.name",
+                                        "peer.service",
+                                        "rpc.service",
+                                        "server.address",
+                                        "net.peer.name"))
+                        : new Peer(
+                                "database",
+                                (system + " " + Values.first(attributes, "db.namespace", "db.name")).strip());
+            case SPAN_KIND_INTERNAL, SPAN_KIND_UNSPECIFIED, UNRECOGNIZED -> new Peer("", "");
+        };
         return peer.name.isEmpty() ? new Peer("", "") : peer;
     }
 }

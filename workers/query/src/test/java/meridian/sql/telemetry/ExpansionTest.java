@@ -59,12 +59,11 @@ class ExpansionTest {
         }
 
         Payload protobuf(String value) throws IOException {
-            Message.Builder empty =
-                    switch (signal) {
-                        case LOGS -> LogsData.newBuilder();
-                        case TRACES -> TracesData.newBuilder();
-                        case METRICS -> MetricsData.newBuilder();
-                    };
+            Message.Builder empty = switch (signal) {
+                case LOGS -> LogsData.newBuilder();
+                case TRACES -> TracesData.newBuilder();
+                case METRICS -> MetricsData.newBuilder();
+            };
             byte[] encoded = OtlpDecoder.decode(json(value), empty).build().toByteArray();
             return new Payload(signal, false, false, Tables.NOW, Bytes.wrap(encoded));
         }
