@@ -54,7 +54,7 @@ public final class LocalTable implements AutoCloseable {
             }
             seal = ManifestChecksum.write(disk, folder, rocks, null);
         } catch (RuntimeException e) {
-            close();
+            release();
             throw e;
         }
     }
@@ -158,8 +158,12 @@ public final class LocalTable implements AutoCloseable {
 
     @Override
     public void close() {
-        rocks.close();
+        release();
         seal.sealSuccessor();
+    }
+
+    private void release() {
+        rocks.close();
         synced.close();
         settings.close();
     }
