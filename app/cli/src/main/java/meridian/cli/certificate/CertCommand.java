@@ -39,6 +39,8 @@ public final class CertCommand {
         @Override
         public void run() {
             Certificates certificates = Certificates.in(cluster.folder(), disk);
+            // A mistake must not leave an incomplete set, which a second attempt would refuse to replace.
+            nodes.forEach(id -> Certificates.names(id, hosts));
             certificates.create();
             nodes.forEach(id -> certificates.issueNode(id, hosts));
             screen.print("Created certificates for " + String.join(", ", nodes) + " and for root in "

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import meridian.base.Disk;
 import meridian.command.Failure;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * The certificates of a cluster, in an owner-only folder. Nodes and clients have separate CAs, so that a client cannot
@@ -26,7 +27,7 @@ public record Certificates(Path folder, Disk disk) {
     private static final String CLIENTS = "clients-authority";
     private static final String FOLDER = "certs";
     private static final List<String> HERE = List.of("localhost", "127.0.0.1", "::1");
-    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
+    private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?[a-zA-Z0-9_][a-zA-Z0-9._-]*");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}");
 
     public static Certificates in(Path clusterFolder, Disk disk) {
@@ -83,7 +84,12 @@ public record Certificates(Path folder, Disk disk) {
         return key -> Authority.pem(authority.certify(key, id, names, Authority.Purpose.NODE));
     }
 
-    private static List<GeneralName> names(String id, List<String> hosts) {
+    /** Returns the names in a node's certificate, and refuses invalid ones. */
+    static List<GeneralName> names(String id, List<String> hosts) {
+        if (List.of(NODES, CLIENTS, clientFile(ROOT)).contains(id)) {
+            throw new Failure(
+                    "A node cannot be called '" + id + "': its certificate would replace the one of that name.");
+        }
         List<GeneralName> names = new ArrayList<>(List.of(new GeneralName(GeneralName.dNSName, require(id))));
         HERE.forEach(host -> names.add(name(host)));
         hosts.forEach(host -> names.add(name(host)));
@@ -128,8 +134,14 @@ public record Certificates(Path folder, Disk disk) {
     }
 
     private static GeneralName name(String host) {
-        boolean isAddress = ADDRESS.matcher(host).matches();
-        return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);
+        if (IPAddress.isValid(host)) {
+            return new GeneralName(GeneralName.iPAddress, host);
+        }
+        if (!HOST_NAME.matcher(host).matches()) {
+            throw new Failure("'" + host
+                    + "' is no host name or address: write it in ASCII, without a scheme, a port or spaces.");
+        }
+        return new GeneralName(GeneralName.dNSName, host);
     }
 
     private static String require(String name) {

@@ -49,6 +49,22 @@ class CertificatesTest {
     }
 
     @Test
+    void a_node_cannot_replace_an_authority_or_root() {
+        for (String id : List.of("nodes-authority", "clients-authority", "client-root")) {
+            assertThatThrownBy(() -> certificates.issueNode(id, List.of())).hasMessageContaining("cannot be called");
+        }
+    }
+
+    @Test
+    void a_host_that_no_client_could_match_is_refused() {
+        certificates.issueNode("n7", List.of("*.example.org", "db_1", "10.0.0.7", "fd00::7"));
+        for (String host : List.of("a.example.org:2379", "https://a", "bücher.example", " b.org", "")) {
+            assertThatThrownBy(() -> certificates.issueNode("n7", List.of(host)))
+                    .hasMessageContaining("is no host name");
+        }
+    }
+
+    @Test
     void nodes_and_clients_have_separate_cas() throws Exception {
         X509Certificate nodes = read(certificates.nodesAuthority());
         X509Certificate clients = read(certificates.clientsAuthority());
