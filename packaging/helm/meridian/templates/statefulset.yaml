@@ -67,7 +67,7 @@ spec:
             exec: {command: [sh, -c, {{ .Files.Get "ready.sh" | toJson }}]}
             periodSeconds: 5
             timeoutSeconds: 20
-          # A node that lacks a majority is not ready, but a restart would not help: only an unresponsive node is restarted.
+          # A node that lacks a majority is not ready, but a restart would not help: only a closed port causes one.
           livenessProbe:
             tcpSocket: {port: client}
             periodSeconds: 10
