@@ -1,15 +1,13 @@
-"""Runs real SDKs, faults and a flood against three regions. The stage `telemetry` prepares the folder.
+"""Runs real SDKs and a flood against three regions. The stage `telemetry` prepares the folder.
 
 Usage: run.py MERIDIAN FOLDER
 """
 import gzip
 import json
 import os
-import signal
 import ssl
 import subprocess
 import sys
-import threading
 import time
 from collections import Counter
 from http.client import HTTPException
@@ -17,11 +15,8 @@ from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
-import checker
-
 MERIDIAN, FOLDER = sys.argv[1], Path(sys.argv[2])
 os.environ.update(MERIDIAN_DATA=str(FOLDER / "cluster"), MERIDIAN_NEW_PASSWORD="only-for-tests")
-RECORDS = 5
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-javaagent:opentelemetry-javaagent.jar", "Orders"]
 GRPC = {"OTEL_EXPORTER_OTLP_PROTOCOL": "grpc", "OTEL_EXPORTER_OTLP_ENDPOINT": "https://127.0.0.1:4317"}
 GZIP = {"OTEL_EXPORTER_OTLP_COMPRESSION": "gzip"}
@@ -129,41 +124,6 @@ def post(node, kind, body, application="shop"):
         return None
 
 
-def signal_node(node, number):
-    os.kill(int((FOLDER / "cluster" / node / "lock").read_text().split()[0]), number)
-
-
-def kill_workers():
-    """Only this stage's processes are in its namespace."""
-    subprocess.run(["pkill", "-KILL", "-f", f"{FOLDER}/cluster/.*telemetry-worker"], check=True)
-
-
-def faults():
-    outcomes, ended = {}, threading.Event()
-
-    def send(node):
-        for number in range(100_000):
-            name = f"request {node}.{number}"
-            outcomes[name] = post(node, "logs", {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"body": {"stringValue": name}}] * RECORDS}]}]})
-            if ended.wait(0.1):
-                return
-
-    senders = [threading.Thread(target=send, args=[node], daemon=True) for node in range(3)]
-    for sender in senders:
-        sender.start()
-    for step in [kill_workers, lambda: signal_node("n1", signal.SIGKILL), lambda: meridian("up"), lambda: meridian("region cut us"), kill_workers,
-                 lambda: meridian("region heal us"), lambda: signal_node("n3", signal.SIGSTOP), lambda: signal_node("n3", signal.SIGCONT),
-                 lambda: [signal_node(node, signal.SIGKILL) for node in ["n1", "n2", "n3"]], lambda: meridian("up"), ended.set]:
-        time.sleep(8)
-        step()
-    for sender in senders:
-        sender.join()
-    meridian("status --wait 300")
-    stored = lambda: {row["body"]: row["n"] for row in read("query", "SELECT body, count(*) AS n FROM logs WHERE body LIKE 'request %' GROUP BY body")}
-    expect([], lambda: checker.violations(outcomes, stored(), RECORDS)[:10])
-    print(f"No violation under faults: {Counter(outcomes.values())}", flush=True)
-
-
 def flood():
     """Two million values of one attribute: each is refused, counted as dropped, or stored."""
     size, statuses = 20_000, Counter()
@@ -179,6 +139,5 @@ def flood():
 VARIABLES = start()
 TLS = ssl.create_default_context(cafile=VARIABLES["OTEL_EXPORTER_OTLP_CERTIFICATE"])
 clients()
-faults()
 flood()
 assert not [log for log in FOLDER.glob("cluster/n?/node.log") if "failed unexpectedly" in log.read_text()]

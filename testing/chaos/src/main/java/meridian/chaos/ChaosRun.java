@@ -81,6 +81,9 @@ final class ChaosRun {
         Timeline timeline = new Timeline(Machine.ticker());
         try {
             setting.cluster().start();
+            if (experiment.profile().secure()) {
+                AccessControl.turnOn(setting.cluster().endpoints().getFirst());
+            }
             rounds(setting, timeline);
             Finding.requireGood(findings);
         } finally {

@@ -4,18 +4,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.Endpoint;
+import meridian.server.HttpCall;
 
 /** Client for a node's metrics port: its status, and cutting or slowing its links. */
 final class ControlPort {
@@ -27,29 +23,26 @@ final class ControlPort {
 
     private static final int OK = 200;
 
-    private final HttpClient http;
+    private final Endpoint node;
     private final Address address;
-    private final Supplier<String> ownerSecret;
 
-    /** @param ownerSecret gives the node's current one, which changes with each start */
-    ControlPort(HttpClient http, Address address, Supplier<String> ownerSecret) {
-        this.http = http;
-        this.address = address;
-        this.ownerSecret = ownerSecret;
+    ControlPort(Endpoint node) {
+        this.node = node;
+        this.address = node.port("metrics");
     }
 
     /** Whether it serves linearizable reads. */
     boolean isHealthy() {
-        return send(request("/health").GET().build())
-                .filter(response -> response.statusCode() == OK)
+        return send(request("GET", "/health", RESPONSE_MAX))
+                .filter(response -> response.status() == OK)
                 .isPresent();
     }
 
     /** Its reported status; empty if it does not respond. */
     Optional<Standing> standing() {
-        return send(request("/status").GET().build())
-                .filter(response -> response.statusCode() == OK)
-                .map(HttpResponse::body)
+        return send(request("GET", "/status", RESPONSE_MAX))
+                .filter(response -> response.status() == OK)
+                .map(Response::body)
                 .map(ControlPort::parse);
     }
 
@@ -67,36 +60,34 @@ final class ControlPort {
     }
 
     private void shape(JsonNode order) {
-        HttpResponse<String> response = send(request("/links")
-                        .timeout(ORDER_MAX)
-                        .headers("Content-Type", "application/json", "X-Meridian-Console", "1")
-                        .header("Authorization", ownerSecret.get())
-                        .POST(BodyPublishers.ofString(order.toString()))
-                        .build())
+        Response response = send(request("POST", "/links", ORDER_MAX)
+                        .header("X-Meridian-Console", "1")
+                        .header("Authorization", node.credential())
+                        .body("application/json", order.toString().getBytes(StandardCharsets.UTF_8)))
                 .orElseThrow(() -> new ChaosFailure("The node behind " + address + " does not respond."));
-        if (response.statusCode() / 100 != OK / 100) {
-            throw new ChaosFailure("The node behind " + address + " does not take " + order + ": "
-                    + response.statusCode() + " " + response.body());
+        if (response.status() / 100 != OK / 100) {
+            throw new ChaosFailure("The node behind " + address + " does not take " + order + ": " + response.status()
+                    + " " + response.body());
         }
     }
 
     /** Its Prometheus metrics; empty if it does not respond. */
     Optional<String> metrics() {
-        return send(request("/metrics").GET().build()).map(HttpResponse::body);
+        return send(request("GET", "/metrics", RESPONSE_MAX)).map(Response::body);
     }
 
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(RESPONSE_MAX);
+    private HttpCall request(String method, String path, Duration timeout) {
+        return new HttpCall(method, (node.secure() ? "https://" : "http://") + address + path, timeout);
     }
 
-    private Optional<HttpResponse<String>> send(HttpRequest request) {
+    private record Response(int status, String body) {}
+
+    private Optional<Response> send(HttpCall request) {
         try {
-            return Optional.of(http.send(request, BodyHandlers.ofString()));
-        } catch (IOException e) {
+            HttpCall.Response response = request.open(node.tls().filter(_ -> node.secure()));
+            return Optional.of(new Response(response.status(), new String(response.bytes(), StandardCharsets.UTF_8)));
+        } catch (IOException _) {
             return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ChaosFailure("Interrupted.", e);
         }
     }
 

@@ -50,7 +50,7 @@ record Experiment(
         Path folder = Product.installed().home().resolve(RUNS).resolve(name + "-" + Long.toHexString(seed));
         System.out.println(name + ": seed " + seed + ", in " + folder);
         Folders.delete(folder);
-        Site site = Site.with(used, folder.resolve("hosts"));
+        Site site = Site.with(used, folder.resolve("hosts"), profile.secure());
         try (ProcessCluster cluster =
                 new ProcessCluster(folder, nodes, settings + profile.settings(), profile.nodeHeap(), site, old)) {
             course.run(new Setting(cluster, folder, new SeededRandomness(seed)));

@@ -3,8 +3,11 @@ package meridian.chaos;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import meridian.base.NodeId;
 import meridian.chaos.fault.Outage;
 import meridian.chaos.host.IsolatedHost;
+import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.Workload;
 import meridian.testkit.SeededRandomness;
 
@@ -32,6 +35,20 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
 
     public NodeProcess any() {
         return randomness.pick(nodes());
+    }
+
+    /** Returns a node that is in the middle of a workload's work, or any node. */
+    public NodeProcess awaitBusyNode() {
+        for (Workload workload : workloads) {
+            Optional<NodeId> busy = workload.awaitBusyNode().map(Endpoint::node);
+            if (busy.isPresent()) {
+                return nodes().stream()
+                        .filter(node -> node.id().equals(busy.get()))
+                        .findFirst()
+                        .orElseThrow();
+            }
+        }
+        return any();
     }
 
     /** How many nodes may fail without losing the quorum. */

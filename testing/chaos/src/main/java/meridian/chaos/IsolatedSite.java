@@ -28,6 +28,7 @@ final class IsolatedSite implements Site {
 
     private final Path folder;
     private final Set<Mechanism> used;
+    private final boolean secure;
     private final IsolatedHosts hosts;
     private final Map<NodeId, IsolatedHost> byNode = new LinkedHashMap<>();
 
@@ -37,7 +38,8 @@ final class IsolatedSite implements Site {
      * @param folder for the hosts' disks and other files
      * @param used the mechanisms for the selected faults
      */
-    IsolatedSite(Path folder, Set<Mechanism> used) {
+    IsolatedSite(Path folder, Set<Mechanism> used, boolean secure) {
+        this.secure = secure;
         this.folder = folder;
         this.used = Set.copyOf(used);
         this.hosts = IsolatedHosts.create(folder, used);
@@ -64,6 +66,7 @@ final class IsolatedSite implements Site {
                 new Address(host.address(), METRICS_PORT),
                 NodeLayout.declaredPorts(port -> new Address(host.address(), port.usual())),
                 Optional.of(folder.resolve("certs")),
+                secure,
                 own);
     }
 
@@ -107,10 +110,11 @@ final class IsolatedSite implements Site {
         return folder.resolve("certs").resolve(name);
     }
 
-    /** Only the harness could eavesdrop. */
+    /** Without TLS, only the harness could eavesdrop. */
     @Override
-    public String clientSettings() {
-        return "  allow-insecure: true\n";
+    public String clientSettings(NodeLayout place) {
+        // Access control is off at first, which also counts as insecure.
+        return "  allow-insecure: true\n" + (secure ? tls(place, certificate("clients-authority.crt")) : "");
     }
 
     @Override

@@ -25,7 +25,7 @@ final class ListCommand implements Callable<Integer> {
     public Integer call() {
         Mechanisms machine = Product.installed().probe();
         out.printf(LINE, "KIND", "FAULT", "WEIGHT", "MEANING");
-        for (Fault fault : Faults.all()) {
+        for (Fault fault : Faults.nameable()) {
             String meaning = machine.missing(fault.needs())
                     .map(why -> fault.meaning() + " (not here: " + why + ")")
                     .orElse(fault.meaning());

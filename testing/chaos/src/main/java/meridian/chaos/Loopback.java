@@ -26,7 +26,7 @@ record Loopback() implements Site {
     }
 
     @Override
-    public String clientSettings() {
+    public String clientSettings(NodeLayout place) {
         return "";
     }
 

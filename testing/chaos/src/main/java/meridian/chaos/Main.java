@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import meridian.chaos.base.ChaosFailure;
@@ -14,6 +17,7 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.FaultMenu;
 import meridian.chaos.fault.Faults;
+import meridian.chaos.host.Mechanism;
 import meridian.chaos.host.Mechanisms;
 import meridian.chaos.load.WorkloadKind;
 import meridian.testkit.RunLog;
@@ -88,7 +92,7 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--all",
             description =
-                    "All workloads but the canaries, in four phases at a lower request rate, and every fault at least once. --workload and --faults narrow it.")
+                    "All workloads but the canaries and those of applications, in four phases at a lower request rate, and every fault at least once. --workload and --faults narrow it.")
     private boolean all;
 
     @Option(
@@ -143,18 +147,23 @@ public final class Main implements Callable<Integer> {
         List<WorkloadKind> named = workloads.stream().map(WorkloadKind::parse).toList();
         FaultMenu menu = menu();
         List<Phase> phases = phases(named, menu.chosen());
+        Profile profile = profile(named);
+        Set<Mechanism> needs = new HashSet<>(menu.needs());
+        if (profile.secure()) {
+            needs.add(Mechanism.PACKETS); // It gives each node a host, and with that certificates.
+        }
         String settings = NodeFile.SMALL
                 + Phase.workloadsOf(phases).stream()
-                        .map(kind -> kind.settingsIfNamed(Site.harnessAddress(menu.needs())))
+                        .map(kind -> kind.settingsIfNamed(Site.harnessAddress(needs)))
                         .collect(Collectors.joining());
         Experiment experiment = new Experiment(
                 "chaos",
                 chosen,
                 nodes,
                 settings,
-                menu.needs(),
+                needs,
                 replay(chosen),
-                all ? Profile.ALL : Profile.USUAL,
+                profile,
                 Optional.ofNullable(upgradeFrom).map(Product::builtIn));
         ChaosRun run = new ChaosRun(experiment, phases, menu, reportFolder(chosen), System.out::println);
         try {
@@ -165,6 +174,17 @@ public final class Main implements Callable<Integer> {
             }
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    private Profile profile(List<WorkloadKind> named) {
+        if (Collections.disjoint(named, WorkloadKind.ofApplications())) {
+            return all ? Profile.ALL : Profile.USUAL;
+        }
+        if (!WorkloadKind.ofApplications().containsAll(named) || nodes != 3) {
+            throw new ChaosFailure(
+                    "The workloads releases, jobs, telemetry and pipeline run on three nodes, and without others.");
+        }
+        return Profile.APPLICATIONS;
     }
 
     private List<Phase> phases(List<WorkloadKind> named, List<Fault> chosen) {
@@ -181,7 +201,7 @@ public final class Main implements Callable<Integer> {
         Mechanisms machine = Product.installed().probe();
         FaultMenu menu = faults.isEmpty()
                 ? FaultMenu.possible(all ? Faults.all() : Faults.usual(), machine)
-                : FaultMenu.of(faults, Faults.all(), machine);
+                : FaultMenu.of(faults, Faults.nameable(), machine);
         if (!menu.leftOut().isEmpty() && (all || System.getenv("CI") != null)) {
             throw new ChaosFailure(
                     "In CI and with --all nothing is left out, but " + String.join("; ", menu.leftOut()));

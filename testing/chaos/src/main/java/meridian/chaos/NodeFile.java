@@ -33,8 +33,8 @@ final class NodeFile {
     /** @param settings extra configuration, the same for all nodes */
     static String write(String cluster, NodeLayout place, List<NodeLayout> all, Site site, String settings) {
         String members = all.stream()
-                .map(it -> "    - {id: %s, peer: '%s', client: 'http://%s', metrics: 'http://%s'}\n"
-                        .formatted(it.id(), it.peer(), it.client(), it.metrics()))
+                .map(it -> "    - {id: %s, peer: '%s', client: '%s://%s', metrics: '%3$s://%s'}\n"
+                        .formatted(it.id(), it.peer(), it.secure() ? "https" : "http", it.client(), it.metrics()))
                 .collect(Collectors.joining());
         return withComponents(place, """
                 node:
@@ -62,7 +62,7 @@ final class NodeFile {
                         place.peer(),
                         site.peerSettings(place),
                         place.client(),
-                        site.clientSettings(),
+                        site.clientSettings(place),
                         place.metrics(),
                         settings));
     }

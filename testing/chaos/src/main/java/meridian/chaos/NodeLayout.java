@@ -25,6 +25,7 @@ import meridian.testkit.FreePorts;
  * Where a node is: its ports and its folder.
  *
  * @param ports see {@link Endpoint}
+ * @param secure whether the client port uses TLS too
  */
 public record NodeLayout(
         NodeId id,
@@ -33,6 +34,7 @@ public record NodeLayout(
         Address metrics,
         Map<String, Address> ports,
         Optional<Path> certificates,
+        boolean secure,
         Path folder) {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
     private static final int PORTS = 3;
@@ -51,6 +53,7 @@ public record NodeLayout(
                     own.get(2),
                     declaredPorts(port -> new Address(own.getFirst().host(), FreePorts.take(port.count()))),
                     Optional.empty(),
+                    false,
                     parent.resolve(id.name())));
         }
         return List.copyOf(places);
@@ -99,6 +102,7 @@ public record NodeLayout(
                 unused.apply(1),
                 declaredPorts(port -> unused.apply(port.count())),
                 certificates,
+                secure,
                 folder.resolveSibling(id + "-clone"));
     }
 
@@ -110,7 +114,7 @@ public record NodeLayout(
     public Endpoint endpoint() {
         Map<String, Address> all = new HashMap<>(ports);
         all.put("metrics", metrics);
-        return new Endpoint(id, client, Map.copyOf(all), certificates, data(), "");
+        return new Endpoint(id, client, Map.copyOf(all), certificates, secure, data(), "");
     }
 
     public Address port(String component) {

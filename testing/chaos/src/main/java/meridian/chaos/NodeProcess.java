@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import meridian.base.Invariant;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A node process that can be started, stopped, killed and paused. */
 public final class NodeProcess {
     private static final Duration EXIT_MAX = Duration.ofSeconds(30);
+    private static final Pattern WORKER = Pattern.compile("telemetry-worker|tmpdir=\\S*/flow/");
 
     private final NodeLayout place;
     private final List<String> command;
@@ -98,6 +100,15 @@ public final class NodeProcess {
 
     public synchronized boolean isRunning() {
         return process != null && process.isAlive();
+    }
+
+    /** Returns its child processes that run telemetry or a pipeline. */
+    public synchronized List<ProcessHandle> workers() {
+        return Objects.requireNonNull(process, "started")
+                .descendants()
+                .filter(child ->
+                        WORKER.matcher(child.info().commandLine().orElse("")).find())
+                .toList();
     }
 
     /** Throws if the node exited without being stopped by us. */

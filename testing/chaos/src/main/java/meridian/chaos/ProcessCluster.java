@@ -1,6 +1,5 @@
 package meridian.chaos;
 
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,10 +21,7 @@ import meridian.testkit.Await;
 /** A cluster of nodes, each a process with its own folder and ports. */
 public final class ProcessCluster implements AutoCloseable {
     private static final Duration READY_MAX = Duration.ofMinutes(2);
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
     private final Site site;
     private final Function<NodeLayout, NodeProcess> newProcess;
     private final Cleanup cleanup = Cleanup.atExit();
@@ -45,8 +41,7 @@ public final class ProcessCluster implements AutoCloseable {
             List<NodeLayout> places = site.places(count, Folders.create(folder));
             newProcess = place -> prepare(place, NodeFile.write("chaos", place, places, site, settings), heap, old);
             for (NodeLayout place : places) {
-                nodes.put(
-                        newProcess.apply(place), new ControlPort(http, place.metrics(), place.endpoint()::ownerSecret));
+                nodes.put(newProcess.apply(place), new ControlPort(place.endpoint()));
             }
         } catch (RuntimeException failure) {
             close();
@@ -211,6 +206,5 @@ public final class ProcessCluster implements AutoCloseable {
     @Override
     public void close() {
         cleanup.close();
-        http.close();
     }
 }

@@ -16,7 +16,7 @@ import meridian.main.Components;
  * @param home the source folder
  * @param build where the launcher assembled it
  */
-record Product(Path home, Path build) {
+public record Product(Path home, Path build) {
     private static final Path OWN = Path.of("testing", "chaos", "target");
     private static final Path CURRENT_BUILD = Path.of("target", "builds", "current");
     private static final String LAUNCHER = "meridian";
@@ -31,7 +31,7 @@ record Product(Path home, Path build) {
             "-XX:ReservedCodeCacheSize=240m");
 
     /** As set by the launcher; otherwise its newest build, which {@code ./meridian test} updates first. */
-    static Product installed() {
+    public static Product installed() {
         Path start = Path.of(System.getProperty("meridian.home", "")).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {
             if (Files.isExecutable(folder.resolve(LAUNCHER))) {
@@ -62,7 +62,7 @@ record Product(Path home, Path build) {
     }
 
     /** How the product's own command is started. */
-    List<String> command(List<String> arguments) {
+    public List<String> command(List<String> arguments) {
         return new Installation(home, build, Components.ALL).command(arguments);
     }
 

@@ -14,9 +14,10 @@ sealed interface Site extends AutoCloseable permits Loopback, IsolatedSite {
      * A site that supports faults with these mechanisms.
      *
      * @param folder for the machines' own files
+     * @param secure whether the client ports of hosts use TLS
      */
-    static Site with(Set<Mechanism> used, Path folder) {
-        return used.isEmpty() ? new Loopback() : new IsolatedSite(folder, used);
+    static Site with(Set<Mechanism> used, Path folder, boolean secure) {
+        return used.isEmpty() ? new Loopback() : new IsolatedSite(folder, used, secure);
     }
 
     /** Where the nodes of such a site reach this process. */
@@ -34,7 +35,7 @@ sealed interface Site extends AutoCloseable permits Loopback, IsolatedSite {
     String peerSettings(NodeLayout place);
 
     /** The same for the client port. */
-    String clientSettings();
+    String clientSettings(NodeLayout place);
 
     /** The machine that a place is on. Throws if it has none of its own. */
     IsolatedHost host(NodeLayout place);

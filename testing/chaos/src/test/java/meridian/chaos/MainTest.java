@@ -18,7 +18,7 @@ class MainTest {
     @Test
     void faults_and_workloads_are_listed() {
         assertThat(execute("list")).isZero();
-        Faults.all().forEach(fault -> assertThat(out.toString()).contains(fault.name(), fault.meaning()));
+        Faults.nameable().forEach(fault -> assertThat(out.toString()).contains(fault.name(), fault.meaning()));
         assertThat(out.toString()).contains("kv ", "txn ", "lock ", "watch ", "lease ");
     }
 
@@ -29,7 +29,7 @@ class MainTest {
         assertThat(execute("--workload", "kv,music")).isNotZero();
         assertThat(errors.toString())
                 .contains(
-                        "There is no workload 'music': choose from [kv, txn, lock, watch, lease, spaces, moves, read-leases, shards, paxos, files, log, cache, bullmq, bullmq-everysec, cdn, registry, messaging, sql, sql-async, zookeeper, autoscale]");
+                        "There is no workload 'music': choose from [kv, txn, lock, watch, lease, spaces, moves, read-leases, shards, paxos, files, log, cache, bullmq, bullmq-everysec, cdn, registry, messaging, sql, sql-async, zookeeper, autoscale, releases, jobs, telemetry, pipeline]");
         assertThat(execute("--nodes", "4")).isNotZero();
         assertThat(errors.toString()).contains("--nodes 4: choose 3, 5 or 6");
     }

@@ -27,9 +27,15 @@ class PhaseTest {
     }
 
     @Test
-    void every_workload_but_the_canaries_has_a_phase() {
+    void every_workload_but_the_canaries_and_those_of_applications_has_a_phase() {
         assertThat(EnumSet.complementOf(EnumSet.copyOf(Phase.workloadsOf(phases))))
-                .containsExactly(WorkloadKind.BULLMQ_EVERYSEC, WorkloadKind.SQL_ASYNC);
+                .containsExactly(
+                        WorkloadKind.BULLMQ_EVERYSEC,
+                        WorkloadKind.SQL_ASYNC,
+                        WorkloadKind.RELEASES,
+                        WorkloadKind.JOBS,
+                        WorkloadKind.TELEMETRY,
+                        WorkloadKind.PIPELINE);
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.Mechanism;
 import meridian.testkit.Damage;
 import meridian.testkit.SeededRandomness;
@@ -188,6 +190,19 @@ public final class Faults {
             sustained("cut", "one direction of a link between nodes cut", SustainedFault.LINK_BETWEEN_NODES),
             sustained("client-cut", "a node cut off from the clients", SustainedFault.LINK_TO_CLIENTS));
 
+    /** They are for the workloads of applications, and only injected if named. */
+    private static final List<Fault> OF_WORK = List.of(
+            work("kill-busy", "kill -9 of a node in the middle of a release, a run or a pipeline", WorkFault.KILL_NODE),
+            work("pause-busy", "SIGSTOP of such a node", WorkFault.PAUSE_NODE),
+            work("cut-busy", "such a node cut off", WorkFault.CUT_NODE),
+            work("kill-workers", "kill -9 of the workers of telemetry and pipelines", WorkFault.KILL_WORKERS),
+            work("cut-workers", "the same while a node is cut off", WorkFault.CUT_AND_KILL_WORKERS),
+            work(
+                    "pause-workers",
+                    "SIGSTOP of a node's workers, until others have replaced them",
+                    WorkFault.PAUSE_WORKERS),
+            work("kill-all-long", "kill -9 of all nodes in the middle of such work, for 20 s", Faults::killAllForLong));
+
     private static final List<Fault> USUAL = List.of(
             KILL_LEADER,
             KILL_FOLLOWER,
@@ -219,6 +234,18 @@ public final class Faults {
 
     private Faults() {}
 
+    private static Fault work(String name, String meaning, Injection injection) {
+        return new Fault("work", name, 1, meaning + " (only if named)", NOTHING, injection);
+    }
+
+    private static String killAllForLong(FaultContext scene) {
+        scene.awaitBusyNode();
+        scene.nodes().forEach(NodeProcess::kill);
+        Threads.sleep(LONG_PAUSE);
+        scene.nodes().forEach(NodeProcess::start);
+        return scene.awaitFailover(scene.nodes());
+    }
+
     private static Fault sustained(String name, String meaning, Injection injection) {
         return new Fault(
                 "sustained",
@@ -243,6 +270,11 @@ public final class Faults {
         return Stream.of(USUAL, SUSTAINED, DAMAGE, List.of(CLONE), OVERLAPS)
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Returns {@link #all} faults of nodes and machines, and those of the applications' work. */
+    public static List<Fault> nameable() {
+        return Stream.concat(all().stream(), OF_WORK.stream()).toList();
     }
 
     public static List<Fault> usual() {

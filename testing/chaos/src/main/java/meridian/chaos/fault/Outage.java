@@ -1,8 +1,10 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.load.Reply;
 import meridian.chaos.load.StoreClient;
@@ -27,18 +29,22 @@ public final class Outage {
                 .map(node -> new StoreClient(node.place().endpoint()))
                 .toList();
         List<String> ids = nodes.stream().map(node -> node.id().name()).toList();
+        long begin = Machine.ticker().nanos();
         try {
             return Await.until(
                     "a write succeeds on one of " + ids,
                     WRITABLE_MAX,
-                    () -> clients.stream().anyMatch(Outage::write));
+                    () -> clients.stream()
+                            .anyMatch(client -> write(client, Machine.ticker().since(begin))));
         } finally {
             clients.forEach(StoreClient::close);
         }
     }
 
-    private static boolean write(StoreClient client) {
+    private static boolean write(StoreClient client, Duration outage) {
+        // Between distant regions every write takes longer than the first timeout.
+        Duration timeout = Collections.max(List.of(TIMEOUT, outage.dividedBy(10)));
         client.retryNow();
-        return client.request(new Input.Put(PROBE, PROBE), TIMEOUT) instanceof Reply.Responded<Output>;
+        return client.request(new Input.Put(PROBE, PROBE), timeout) instanceof Reply.Responded<Output>;
     }
 }

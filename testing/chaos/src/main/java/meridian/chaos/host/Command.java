@@ -30,7 +30,7 @@ public record Command(List<String> line, String input, Duration max) {
         line = List.copyOf(line);
     }
 
-    static Command of(String... line) {
+    public static Command of(String... line) {
         return new Command(List.of(line), "", MAX_DEFAULT);
     }
 
@@ -61,7 +61,7 @@ public record Command(List<String> line, String input, Duration max) {
         result.orThrow();
     }
 
-    Result attempt() {
+    public Result attempt() {
         Process process = start();
         CompletableFuture<String> output =
                 CompletableFuture.supplyAsync(() -> everything(process), Thread::startVirtualThread);
@@ -111,7 +111,7 @@ public record Command(List<String> line, String input, Duration max) {
     }
 
     /** Its exit code and output. */
-    record Result(Command command, int code, String output) {
+    public record Result(Command command, int code, String output) {
         String orThrow() {
             if (code != 0) {
                 throw new ChaosFailure(command + " exited with " + code + ": " + output

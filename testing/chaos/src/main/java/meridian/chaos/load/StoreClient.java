@@ -23,18 +23,24 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,11 +65,31 @@ public final class StoreClient implements KeyValueClient {
 
     public StoreClient(Endpoint endpoint) {
         Address address = endpoint.address();
-        this.channel = NettyChannelBuilder.forAddress(new InetSocketAddress(address.host(), address.port()))
-                .usePlaintext()
+        this.channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(address.host(), address.port()), credentials(endpoint))
                 .intercept(endpoint.space().isEmpty() ? List.of() : List.of(header("meridian-space", endpoint.space())))
+                .intercept(endpoint.rootToken().stream()
+                        .map(token -> header("token", token))
+                        .toList())
                 .directExecutor()
                 .build();
+    }
+
+    private static ChannelCredentials credentials(Endpoint endpoint) {
+        if (!endpoint.secure()) {
+            return InsecureChannelCredentials.create();
+        }
+        try {
+            Path folder = endpoint.certificates().orElseThrow();
+            return TlsChannelCredentials.newBuilder()
+                    .keyManager(
+                            folder.resolve("client-root.crt").toFile(),
+                            folder.resolve("client-root.key").toFile())
+                    .trustManager(endpoint.authority().orElseThrow().toFile())
+                    .build();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public ManagedChannel channel() {

@@ -30,7 +30,7 @@ public final class Timeline {
             return end.minus(begin);
         }
 
-        boolean touches(Stretch other) {
+        public boolean touches(Stretch other) {
             return begin.compareTo(other.end) < 0 && end.compareTo(other.begin) > 0;
         }
     }

@@ -3,6 +3,7 @@ package meridian.chaos.load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A workload: the clients of a round, and the checks of their history. */
 public interface Workload extends AutoCloseable {
@@ -23,6 +24,11 @@ public interface Workload extends AutoCloseable {
 
     /** Returns when a write succeeds through this node of the majority, for a service that fails over later than the store. */
     default void awaitFailover(Endpoint node) {}
+
+    /** Waits until a node is in the middle of its work, and returns that node; empty if all nodes are alike. */
+    default Optional<Endpoint> awaitBusyNode() {
+        return Optional.empty();
+    }
 
     /** Tries to make this node the leader of a service that elects its own. */
     default void requestLeader(Endpoint node) {}

@@ -4,6 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.application.JobWorkload;
+import meridian.chaos.load.application.PipelineWorkload;
+import meridian.chaos.load.application.ReleaseWorkload;
+import meridian.chaos.load.application.TelemetryWorkload;
 import meridian.chaos.load.autoscale.AutoscaleWorkload;
 import meridian.chaos.load.cache.BullMqWorkload;
 import meridian.chaos.load.cache.CacheWorkload;
@@ -37,7 +41,11 @@ public enum WorkloadKind {
     SQL("the transactions of txn in PostgreSQL, over JDBC (only if named)"),
     SQL_ASYNC("the same with asynchronous commits: a canary, which has to fail (only if named)"),
     ZOOKEEPER("the clients of kv on znodes, and a session that has to survive (only if named)"),
-    AUTOSCALE("processes and a webhook that follow a load (only if named; use six nodes)");
+    AUTOSCALE("processes and a webhook that follow a load (only if named; use six nodes)"),
+    RELEASES("good and defective releases of a service under load (only if named; needs root and Node.js)"),
+    JOBS("a scheduled job whose runs must not overlap (only if named; needs root)"),
+    TELEMETRY("log records by OTLP to every node (only if named; needs root)"),
+    PIPELINE("a pipeline with two sources and five sinks (only if named; needs root and PostgreSQL)");
 
     private final String meaning;
 
@@ -69,6 +77,10 @@ public enum WorkloadKind {
                     AUTOSCALE,
                     MESSAGING,
                     ZOOKEEPER,
+                    RELEASES,
+                    JOBS,
+                    TELEMETRY,
+                    PIPELINE,
                     BULLMQ,
                     BULLMQ_EVERYSEC -> "{}";
             case SQL, SQL_ASYNC -> "postgres: {failover-timeout: 1s, failback-after: 20s}";
@@ -82,10 +94,15 @@ public enum WorkloadKind {
 
     /** As above, for settings that apply only if it is named. The nodes reach this process at the given address. */
     public String settingsIfNamed(String harness) {
-        if (this == BULLMQ || this == BULLMQ_EVERYSEC) {
-            return BullMqWorkload.settings(this == BULLMQ ? "always" : "everysec");
-        }
-        return this == AUTOSCALE ? AutoscaleWorkload.settings(harness) : "";
+        return switch (this) {
+            case BULLMQ -> BullMqWorkload.settings("always");
+            case BULLMQ_EVERYSEC -> BullMqWorkload.settings("everysec");
+            case AUTOSCALE -> AutoscaleWorkload.settings(harness);
+            // These add up to round trips of 80, 150 and 220 ms.
+            case RELEASES, JOBS, TELEMETRY -> "links: {delays: {n1: 75ms, n2: 5ms, n3: 145ms}}\n";
+            case PIPELINE -> "links: {delays: {n1: 2ms, n2: 2ms, n3: 2ms}}\n";
+            default -> "";
+        };
     }
 
     public Workload.Factory maker() {
@@ -111,6 +128,10 @@ public enum WorkloadKind {
             case SQL_ASYNC -> stage -> new SqlWorkload(stage, "local");
             case ZOOKEEPER -> ZooKeeperWorkload::new;
             case AUTOSCALE -> AutoscaleWorkload::new;
+            case RELEASES -> ReleaseWorkload::new;
+            case JOBS -> JobWorkload::new;
+            case TELEMETRY -> TelemetryWorkload::new;
+            case PIPELINE -> PipelineWorkload::new;
         };
     }
 
@@ -120,6 +141,11 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() -> new ChaosFailure("There is no workload '" + word + "': choose from "
                         + Arrays.stream(values()).map(WorkloadKind::word).toList()));
+    }
+
+    /** They run on three hosts, with TLS and access control. The others have no credentials for that. */
+    public static List<WorkloadKind> ofApplications() {
+        return List.of(RELEASES, JOBS, TELEMETRY, PIPELINE);
     }
 
     /** The default workloads. Brokers would take most of a small machine. */

@@ -32,7 +32,7 @@ class FaultsTest {
 
     @Test
     void no_two_have_the_same_name() {
-        assertThat(Faults.all().stream().map(Fault::name)).doesNotHaveDuplicates();
+        assertThat(Faults.nameable().stream().map(Fault::name)).doesNotHaveDuplicates();
     }
 
     @Test
