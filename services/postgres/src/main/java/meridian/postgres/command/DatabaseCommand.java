@@ -3,6 +3,7 @@ package meridian.postgres.command;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.base.Address;
 import meridian.base.Poll;
@@ -10,8 +11,8 @@ import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Remote;
 import meridian.command.RemoteCommand;
-import meridian.command.SavedLogin;
 import meridian.command.Waiting;
+import meridian.component.api.Api;
 import meridian.postgres.SqlApi;
 import meridian.postgres.server.Login;
 import picocli.CommandLine.Parameters;
@@ -41,14 +42,18 @@ abstract class DatabaseCommand extends RemoteCommand {
 
     static String url(ClusterConnection cluster, Remote remote, String database) {
         SqlApi.Endpoint endpoint = endpoint(cluster);
-        String user = URLEncoder.encode(
-                        remote.user()
-                                .or(() -> remote.activeLogin().map(SavedLogin::user))
-                                .orElse(Login.OPEN.role()),
-                        StandardCharsets.UTF_8)
+        String user = URLEncoder.encode(user(cluster, remote).orElse(Login.OPEN.role()), StandardCharsets.UTF_8)
                 .replace("+", "%20");
         return "postgresql://" + user + "@" + new Address(endpoint.host(), endpoint.port()) + "/" + database
                 + (endpoint.tls() ? "?sslmode=verify-full" : "");
+    }
+
+    /** Returns the user whom the options, a login or a token name; empty if there is none. */
+    static Optional<String> user(ClusterConnection cluster, Remote remote) {
+        if (remote.user().isPresent() || remote.apiToken().isEmpty()) {
+            return remote.user();
+        }
+        return Optional.of(Api.CURRENT_USER.send(cluster)).filter(user -> !user.isEmpty());
     }
 
     /** Another server on the port must not get the user's password. */

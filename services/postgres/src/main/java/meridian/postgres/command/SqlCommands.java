@@ -11,7 +11,6 @@ import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.SavedLogin;
 import meridian.command.Waiting;
 import meridian.component.ClientProtocol;
 import meridian.component.api.ResourceCommands;
@@ -107,8 +106,7 @@ public final class SqlCommands {
                     .putAll(LibpqVariables.of(new ClientProtocol.Target(
                             List.of(new Address(endpoint.host(), endpoint.port() + (readOnly ? 1 : 0))),
                             remote.tls().filter(_ -> endpoint.tls()),
-                            remote.user()
-                                    .or(() -> remote.activeLogin().map(SavedLogin::user))
+                            user(cluster, remote)
                                     .map(user -> new ClientProtocol.Login(
                                             user,
                                             remote.token()
