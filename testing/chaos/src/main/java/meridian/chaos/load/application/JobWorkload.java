@@ -27,16 +27,6 @@ import meridian.deploy.state.Run;
 public final class JobWorkload extends ApplicationWorkload {
     private static final Duration INTERVAL = Duration.ofSeconds(4);
     private static final Duration JUST_STARTED = Duration.ofSeconds(8);
-    private static final String FILE = """
-            name: %s
-            jobs:
-              sum:
-                build: app
-                command: [sh, report.sh, %2$s/runs, 250]
-                sandbox: {write: [%2$s]}
-                schedule: "@every %3$ds"
-                starting-deadline: 8s
-            """;
 
     private final Duration begun = stage.timeline().now();
     private final Path reports = Folders.create(folder.resolve("reports"));
@@ -50,7 +40,16 @@ public final class JobWorkload extends ApplicationWorkload {
     @Override
     public void start() {
         Folders.write(Folders.create(folder.resolve("app")).resolve("report.sh"), DeployChecker.REPORTER);
-        Folders.write(folder.resolve("app.yaml"), FILE.formatted(application, reports, INTERVAL.toSeconds()));
+        Folders.write(folder.resolve("app.yaml"), """
+                name: %s
+                jobs:
+                  sum:
+                    build: app
+                    command: [sh, report.sh, %2$s/runs, 250]
+                    sandbox: {write: [%2$s]}
+                    schedule: "@every %3$ds"
+                    starting-deadline: 8s
+                """.formatted(application, reports, INTERVAL.toSeconds()));
         meridian("apply", folder.resolve("app.yaml").toString());
         stage.endpoints().forEach(node -> repeat(Duration.ofMillis(500), () -> observe(node)));
     }

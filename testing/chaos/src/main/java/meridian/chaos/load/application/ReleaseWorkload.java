@@ -41,19 +41,6 @@ public final class ReleaseWorkload extends ApplicationWorkload {
               setTimeout(() => response.end(`version ${version}`), 20);
             }).listen(process.env.PORT, process.env.HOST);
             """;
-    private static final String FILE = """
-            name: %s
-            home: eu
-            services:
-              web:
-                build: app
-                command: [node, server.js]
-                before: [sh, report.sh, %2$s/migrations, 10]
-                sandbox: {write: [%2$s]}
-                health: /health
-                route: /%1$s
-                watch: 2s
-            """;
 
     private final Endpoint observer = node(1);
     private final Path reports = Folders.create(folder.resolve("reports"));
@@ -69,7 +56,19 @@ public final class ReleaseWorkload extends ApplicationWorkload {
     public void start() {
         Folders.write(Folders.create(folder.resolve("app")).resolve("server.js"), SERVER);
         Folders.write(folder.resolve("app/report.sh"), DeployChecker.REPORTER);
-        Folders.write(folder.resolve("app.yaml"), FILE.formatted(application, reports));
+        Folders.write(folder.resolve("app.yaml"), """
+                name: %s
+                home: eu
+                services:
+                  web:
+                    build: app
+                    command: [node, server.js]
+                    before: [sh, report.sh, %2$s/migrations, 10]
+                    sandbox: {write: [%2$s]}
+                    health: /health
+                    route: /%1$s
+                    watch: 2s
+                """.formatted(application, reports));
         release();
         repeat(Duration.ofMillis(20), this::request);
         repeat(Duration.ZERO, this::release);
