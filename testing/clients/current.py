@@ -15,6 +15,7 @@ import psycopg
 import pytest
 import redis
 import requests
+from confluent_kafka.admin import AdminClient, NewTopic
 from kazoo.client import KazooClient
 
 AUTHORITY, CERTIFICATE, KEY = (os.environ["ETCDCTL_" + each] for each in ("CACERT", "CERT", "KEY"))
@@ -48,6 +49,8 @@ def test_kafka():
     """A transaction, and a consumer with the group protocol of Kafka 4."""
     settings = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "security.protocol": "SSL", "ssl.ca.location": AUTHORITY,
                 "ssl.certificate.location": CERTIFICATE, "ssl.key.location": KEY}
+    admin = AdminClient(settings)
+    admin.create_topics([NewTopic("orders", 1)], request_timeout=120)["orders"].result()
     producer = confluent_kafka.Producer(settings | {"transactional.id": "checkout"})
     producer.init_transactions(120)
     producer.begin_transaction()
