@@ -33,7 +33,7 @@ public record TestDatabase(String scheme, int port, Process process) implements 
     public List<String> execute(String... statements) {
         String url = scheme.equals("postgres")
                 ? "jdbc:postgresql://127.0.0.1:%d/shop"
-                : "jdbc:mariadb://127.0.0.1:%d/shop?allowPublicKeyRetrieval=true";
+                : "jdbc:mariadb://127.0.0.1:%d/shop?allowPublicKeyRetrieval=true&sslMode=disable";
         try (java.sql.Connection connection = DriverManager.getConnection(url.formatted(port), "flow", "secret");
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {

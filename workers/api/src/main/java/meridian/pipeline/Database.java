@@ -47,6 +47,10 @@ public record Database(Connection connection, java.sql.Connection jdbc) implemen
     public static Database open(Connection connection) throws SQLException {
         Properties properties = new Properties();
         properties.putAll(connection.isPostgres() ? POSTGRES : MYSQL);
+        if (connection.url().getScheme().equals("mariadb")) {
+            // Since version 4 the driver requires TLS by default, which would break the connections of 1.0.0.
+            properties.put("sslMode", "disable");
+        }
         properties.putAll(options(connection));
         properties.put("user", connection.url().getUserInfo());
         properties.put("password", connection.secret());
