@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.base.Environment;
 import meridian.base.Version;
+import meridian.raft.Replicator;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,16 @@ public final class NodeProcess {
     private static final int EXIT_OK = 0;
     private static final int EXIT_FAILED = 1;
 
+    /** It is EX_CONFIG of sysexits.h. The systemd unit does not restart a node that exits with it. */
+    private static final int EXIT_REMOVED = 78;
+
     private final NodeConfig config;
     private final PrintStream errors;
     private final boolean console;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean failed = new AtomicBoolean();
+    private volatile int failureCode = EXIT_FAILED;
     private volatile Runnable onSignal = () -> {};
     private @Nullable Thread starting = Thread.currentThread();
 
@@ -74,7 +79,7 @@ public final class NodeProcess {
         } finally {
             stopped.countDown();
         }
-        return failed.get() ? EXIT_FAILED : EXIT_OK;
+        return failed.get() ? failureCode : EXIT_OK;
     }
 
     /** An interrupted start may also fail on a file or socket that the interrupt closed. */
@@ -147,7 +152,12 @@ public final class NodeProcess {
 
     /** Handles a fatal error: allows the usual graceful shutdown timeout, then exits immediately. */
     private void fail(String what, Throwable failure) {
-        LOG.error("{}: the node stops", what, failure);
+        if (!(failure instanceof Replicator.Removed)) {
+            LOG.error("{}: the node stops", what, failure);
+        } else if (failureCode != EXIT_REMOVED) {
+            failureCode = EXIT_REMOVED;
+            LOG.error("{}. The node stops.", failure.getMessage());
+        }
         if (failed.compareAndSet(false, true)) {
             stop.countDown();
             Thread.ofPlatform().daemon().name("last-resort").start(this::haltAfterTimeout);
@@ -162,6 +172,6 @@ public final class NodeProcess {
         } catch (InterruptedException e) {
             LOG.warn("interrupted while stopping");
         }
-        Runtime.getRuntime().halt(EXIT_FAILED);
+        Runtime.getRuntime().halt(failureCode);
     }
 }
