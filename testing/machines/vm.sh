@@ -42,7 +42,8 @@ create_initrd() {
   mkdir -p first/{dev,new}
   cp root/bin/busybox first/
   echo '#!/busybox sh' >first/init
-  for module in virtio{,_ring,_pci_modern_dev,_pci_legacy_dev,_pci,_blk} failover net_failover dimlib virtio_net crc16 crc32c_generic mbcache jbd2 ext4; do
+  # Kernels differ in which of virtio and virtio_ring needs the other, so one of the two attempts for virtio fails.
+  for module in virtio{,_ring,,_pci_modern_dev,_pci_legacy_dev,_pci,_blk} failover net_failover dimlib virtio_net crc16 crc32c_generic mbcache jbd2 ext4; do
     file=$(find kernel-files -name "$module.ko*")
     [ "$file" ] || continue # It is built into this kernel.
     xz -dcf "$file" >"first/$module.ko"
