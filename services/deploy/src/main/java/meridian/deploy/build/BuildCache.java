@@ -1,5 +1,6 @@
 package meridian.deploy.build;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,10 +80,30 @@ public final class BuildCache implements AutoCloseable {
         try {
             node.state().catchUp();
             store.unpack(key.application, key.hash, into);
+            hideOuterPackageFile(into);
             return into;
         } catch (RuntimeException e) {
             disk.delete(into);
             throw e;
+        }
+    }
+
+    /**
+     * Node.js reads the nearest {@code package.json} above a script, and exits if the sandbox denies that. So a build without
+     * one gets an empty one, if the node's folder is below somebody else's.
+     */
+    private void hideOuterPackageFile(Path build) {
+        Path own = build.resolve("package.json");
+        // The prefix also covers a link of the build in the place of the temporary file, which a write would follow.
+        if (disk.list(build).stream().anyMatch(file -> file.toString().startsWith(own.toString()))) {
+            return;
+        }
+        for (Path above = build.getParent(); above != null; above = above.getParent()) {
+            if (disk.exists(above.resolve("package.json"))) {
+                disk.replace(own, "{}".getBytes(StandardCharsets.UTF_8));
+                disk.share(own);
+                return;
+            }
         }
     }
 
