@@ -18,7 +18,8 @@ from urllib.request import Request, urlopen
 MERIDIAN, FOLDER = sys.argv[1], Path(sys.argv[2])
 os.environ.update(MERIDIAN_DATA=str(FOLDER / "cluster"), MERIDIAN_NEW_PASSWORD="only-for-tests")
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-javaagent:opentelemetry-javaagent.jar", "Orders"]
-GRPC = {"OTEL_EXPORTER_OTLP_PROTOCOL": "grpc", "OTEL_EXPORTER_OTLP_ENDPOINT": "https://127.0.0.1:4317"}
+# Under Node.js 26, its gRPC library refuses TLS to an IP address.
+GRPC = {"OTEL_EXPORTER_OTLP_PROTOCOL": "grpc", "OTEL_EXPORTER_OTLP_ENDPOINT": "https://localhost:4317"}
 GZIP = {"OTEL_EXPORTER_OTLP_COMPRESSION": "gzip"}
 NODE = {"protobuf": {}, "json": {"OTEL_EXPORTER_OTLP_PROTOCOL": "http/json", **GZIP}, "grpc": GRPC}
 OTHER_METRICS = {"OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE": "delta",
