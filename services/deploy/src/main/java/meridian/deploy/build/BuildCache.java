@@ -90,11 +90,11 @@ public final class BuildCache implements AutoCloseable {
 
     /**
      * Node.js reads the nearest {@code package.json} above a script, and exits if the sandbox denies that. So a build without
-     * one gets an empty one, if the node's folder is below somebody else's.
+     * that file gets an empty one if a parent folder has one.
      */
     private void hideOuterPackageFile(Path build) {
         Path own = build.resolve("package.json");
-        // The prefix also covers a link of the build in the place of the temporary file, which a write would follow.
+        // Disk.replace first writes package.json.new. The prefix also matches that name, which could be a link.
         if (disk.list(build).stream().anyMatch(file -> file.toString().startsWith(own.toString()))) {
             return;
         }
