@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-autoscale</artifactId>
   <name>services/autoscale</name>
-  <description>Autoscaling: the controller, its drivers and the simulator</description>
+  <description>Autoscaling: the controller and its drivers</description>
 
   <dependencies>
     <dependency>

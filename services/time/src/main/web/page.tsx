@@ -172,7 +172,6 @@ function Bound({ node }: { node: string }) {
         to={last[0] * 1000}
         now={now.value}
       />
-      <Command text="meridian time plot" />
     </Section>
   );
 }

@@ -71,7 +71,7 @@ public record TimeDetails(
                 status.served().map(TimeDetails::of).orElse(null));
     }
 
-    /** The points for {@code meridian time plot}: time, offset, and the bound if known, in seconds. */
+    /** The points for the console's chart: time, offset, and the bound if known, in seconds. */
     static ObjectNode of(List<TimePoint> history) {
         ObjectNode page = Json.object();
         ArrayNode points = page.putArray("points");

@@ -59,7 +59,6 @@ public final class ScaleCommands {
                                                 ScaleApi.RESUME,
                                                 "scale resume shop",
                                                 target -> "Resumed target \"" + target.name() + "\"."),
-                                        CommandEntry.of("simulate", () -> new SimulateCommand()),
                                         CommandEntry.of("schema", () -> new Schema())))
                 .suggestedFor("autoscale");
     }

@@ -31,8 +31,7 @@ import picocli.CommandLine.Mixin;
             "Examples:",
             "  meridian time",
             "  meridian time --output json",
-            "  meridian time query time.example.org",
-            "  meridian time plot --minutes 30 -o time.svg"
+            "  meridian time query time.example.org"
         })
 public final class TimeCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);

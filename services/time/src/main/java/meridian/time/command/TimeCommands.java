@@ -12,8 +12,6 @@ public final class TimeCommands {
     }
 
     private static List<CommandEntry> below() {
-        return List.of(
-                CommandEntry.of("query", () -> new TimeQueryCommand()),
-                CommandEntry.of("plot", () -> new TimePlotCommand()));
+        return List.of(CommandEntry.of("query", () -> new TimeQueryCommand()));
     }
 }

@@ -7,8 +7,6 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.autoscale.simulation.SimulatedController;
-import meridian.autoscale.simulation.Simulation;
 import meridian.autoscale.spec.Target;
 import meridian.bench.report.Spread;
 import meridian.bench.report.Table;

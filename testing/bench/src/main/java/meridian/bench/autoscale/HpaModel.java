@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import meridian.autoscale.simulation.Simulation;
 
 /**
  * Kubernetes' HorizontalPodAutoscaler with its documented defaults, on an external metric with an average value as its target.

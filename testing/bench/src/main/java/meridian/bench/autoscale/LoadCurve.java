@@ -4,7 +4,6 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import meridian.autoscale.simulation.Trace;
 import meridian.base.SplitMix;
 
 /** Synthetic load curves, in requests per second. */

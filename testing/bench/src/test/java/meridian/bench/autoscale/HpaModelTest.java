@@ -3,7 +3,6 @@ package meridian.bench.autoscale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import meridian.autoscale.simulation.Simulation;
 import org.junit.jupiter.api.Test;
 
 class HpaModelTest {

@@ -1,4 +1,4 @@
-package meridian.autoscale.simulation;
+package meridian.bench.autoscale;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +12,7 @@ import meridian.autoscale.spec.Target;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a target's real policy on the signals of a {@link Simulation}. */
-public final class SimulatedController implements Simulation.Autoscaler {
+final class SimulatedController implements Simulation.Autoscaler {
     private static final long MINUTE_MILLIS = 60_000;
 
     private final Simulation simulation;

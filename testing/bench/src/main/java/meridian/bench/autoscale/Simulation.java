@@ -1,12 +1,9 @@
-package meridian.autoscale.simulation;
+package meridian.bench.autoscale;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import meridian.autoscale.policy.Signal;
 import meridian.base.SplitMix;
 
@@ -17,11 +14,9 @@ import meridian.base.SplitMix;
  * @param capacity requests per second of one instance
  * @param serviceTime the latency without waiting
  */
-public record Simulation(
-        Trace trace, double capacity, Duration serviceTime, Duration startTime, Duration latencyTarget) {
+record Simulation(Trace trace, double capacity, Duration serviceTime, Duration startTime, Duration latencyTarget) {
     public static final long STEP_MILLIS = 500;
     private static final double STEP_SECONDS = STEP_MILLIS / 1e3;
-    private static final int POINTS = 800;
 
     /** Called for each step. Returns the desired size. */
     @FunctionalInterface
@@ -36,27 +31,15 @@ public record Simulation(
      */
     public record Step(long millis, int size, int ready, double rate, double served, double backlog) {}
 
-    /** The maxima of a part of the trace; for {@code ready} the minimum. */
-    public record Point(long millis, double load, int desired, int ready, boolean late) {
-        Point merge(Point next) {
-            return new Point(
-                    millis,
-                    Math.max(load, next.load),
-                    Math.max(desired, next.desired),
-                    Math.min(ready, next.ready),
-                    late || next.late);
-        }
-    }
-
     /** @param late the requests over the latency target */
-    public record Outcome(long requests, long late, double instanceMinutes, int changes, List<Point> points) {}
+    public record Outcome(long requests, long late, double instanceMinutes, int changes) {}
 
     public Outcome run(Autoscaler autoscaler, int initialSize, long seed) {
         SplitMix random = new SplitMix(() -> seed);
         long begin = trace.points().firstKey();
         long end = trace.points().lastKey();
         Deque<Long> readyTimes = new ArrayDeque<>(Collections.nCopies(initialSize, begin));
-        Map<Long, Point> points = new TreeMap<>();
+
         double backlog = 0;
         long requests = 0;
         long late = 0;
@@ -81,12 +64,8 @@ public record Simulation(
             while (readyTimes.size() > size) {
                 readyTimes.removeLast();
             }
-            points.merge(
-                    (now - begin) * POINTS / (end - begin),
-                    new Point(now, trace.at(now), size, ready, isLate),
-                    Point::merge);
         }
-        return new Outcome(requests, late, instanceSteps * STEP_SECONDS / 60, changes, List.copyOf(points.values()));
+        return new Outcome(requests, late, instanceSteps * STEP_SECONDS / 60, changes);
     }
 
     private double latencyMillis(Step step) {
