@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
 import meridian.component.RunningComponent;
@@ -24,6 +23,7 @@ import meridian.console.history.HistoryPage;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /** The running console of one node. */
 record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> pagesByPath)
@@ -121,7 +121,7 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
     }
 
     private static ObjectNode cluster(ClusterMonitor watch, Map<String, ConsolePage> declared) {
-        return ClusterPage.of(HttpException.unlessStopping(watch::now), declared);
+        return ClusterPage.of(Refusal.unlessStopping(watch::now), declared);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package meridian.console;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.util.List;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
@@ -35,6 +37,7 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
         }
         node.api().forAllUsers().local(NodeReport.OF_CLUSTER, (_, _) -> {
             throw new Refusal(
+                    NOT_FOUND,
                     "The cluster-wide status requires console.enabled. Query each node: meridian status --config FILE");
         });
         return () -> {};

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
-import meridian.component.HttpException;
 import meridian.console.cluster.ClusterMonitor;
 import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.ClusterView;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.HttpStream;
+import meridian.server.Refusal;
 import meridian.store.NotPermitted;
 
 /** Streams the cluster status to a page while it is open and its user is authorized. */
@@ -21,7 +21,7 @@ record EventsPage(ClusterMonitor watch, AdminAuth guard, Map<String, ConsolePage
         return AdminResponse.events(reader -> {
             try {
                 report(reader, question);
-            } catch (NotPermitted | HttpException _) {
+            } catch (NotPermitted | Refusal _) {
                 // After a logout or a lost permission, the page reconnects and gets the error.
             }
         });

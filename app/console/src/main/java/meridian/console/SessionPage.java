@@ -18,13 +18,14 @@ import meridian.component.AdminAuth;
 import meridian.component.ComponentServices;
 import meridian.component.ConsolePage;
 import meridian.component.ConsoleSession;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.SingleSignOn;
+import meridian.component.StoreReplies;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.spaces.Spaces;
 import meridian.store.Accounts;
 import meridian.store.Reply;
@@ -67,25 +68,24 @@ final class SessionPage {
     }
 
     AdminResponse logIn(AdminRequest question) {
-        JsonNode login = HttpException.requireJson(question);
+        JsonNode login = question.json();
         String user = login.path("user").asText();
         if (!guard.requiresLogin()) {
             return show(question);
         }
         try {
-            String token = HttpException.unless(
+            String token = StoreReplies.await(
                             store.accounts().login(user, login.path("password").asText(), question.from()))
                     .value();
             audit.record(entry(user, question, AuditEntry.Outcome.ALLOWED, ""));
-            Caller caller =
-                    HttpException.unless(store.accounts().identify(token)).value();
+            Caller caller = StoreReplies.await(store.accounts().identify(token)).value();
             ConsoleSession session = ConsoleSession.of(token, question, randomness);
             ObjectNode body = describe(caller, true).put(ConsoleSession.KEY_FIELD, session.key());
             return AdminResponse.json(AdminResponse.OK, body).with("set-cookie", session.setCookie());
-        } catch (HttpException e) {
+        } catch (Refusal e) {
             audit.record(entry(user, question, AuditEntry.Outcome.REFUSED, String.valueOf(e.getMessage())));
             // Not reported as an expired login, which the guard would audit a second time.
-            return AdminResponse.json(e.status(), Json.object().put("error", e.getMessage()));
+            return AdminResponse.json(e.code().status(), Json.object().put("error", e.getMessage()));
         }
     }
 
@@ -138,12 +138,12 @@ final class SessionPage {
     /** Adds the kinds of the user's permissions. Returns whether the user has the root role. */
     private boolean collect(String user, Set<String> kinds) {
         Accounts accounts = store.accounts();
-        Reply.Done<List<String>> roles = HttpException.unless(accounts.rolesOf(user));
+        Reply.Done<List<String>> roles = StoreReplies.await(accounts.rolesOf(user));
         for (String role : roles.value()) {
             if (role.equals(ROOT)) {
                 return true;
             }
-            HttpException.unless(accounts.permissionsOf(role)).value().forEach(each -> kinds.add(each.kind()));
+            StoreReplies.await(accounts.permissionsOf(role)).value().forEach(each -> kinds.add(each.kind()));
         }
         return false;
     }

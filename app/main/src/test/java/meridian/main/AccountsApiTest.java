@@ -12,7 +12,7 @@ import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.Permission;
 import meridian.base.Bytes;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.node.access.UserKind;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Connections;
@@ -88,7 +88,7 @@ class AccountsApiTest {
                 new Permission(Permission.Action.READ, Bytes.utf8(" a"), Bytes.utf8("m")),
                 new Permission(Permission.Action.READ, Bytes.utf8("n"), Bytes.wrap(new byte[1])),
                 new Permission(Permission.Action.WRITE, Bytes.wrap(new byte[] {-1, -2}), Bytes.EMPTY));
-        granted.forEach(each -> HttpException.unless(
+        granted.forEach(each -> StoreReplies.await(
                 cluster.node(0).store().accounts().change(new AccessChange.GrantPermission("ranges", each))));
         JsonNode spec = Json.read(commands.done("role show ranges -o json")).path("spec");
         spec.withArrayProperty("grants")

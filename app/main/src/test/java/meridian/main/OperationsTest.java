@@ -1,5 +1,6 @@
 package meridian.main;
 
+import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,7 +103,7 @@ class OperationsTest {
 
             // The node fails to make the report.
             cluster.node(0).api().forAllUsers().local(ImpactReport.CALL, (_, _) -> {
-                throw new Refusal("no such operation");
+                throw new Refusal(REFUSED, "no such operation");
             });
             assertThat(commands.done("region list" + remote)).containsPattern("us +all resources +unknown +unknown");
             assertThat(commands.done("doctor" + remote)).contains("Unknown: all resources.");

@@ -15,7 +15,7 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cli.local.ClusterPlan;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.spaces.OpenSpaces;
 import meridian.spaces.Spaces;
 import meridian.store.KeyValue;
@@ -52,13 +52,13 @@ class ShardCommandsTest {
         List<Operation> puts = Stream.of(keys)
                 .<Operation>map(key -> Operation.Put.of(Bytes.utf8(key), value))
                 .toList();
-        return HttpException.unless(store.transact(new Transaction(List.of(), puts, List.of())))
+        return StoreReplies.await(store.transact(new Transaction(List.of(), puts, List.of())))
                 .header()
                 .revision();
     }
 
     private static Result.Read all(Store store) {
-        return HttpException.unless(store.read(RangeQuery.of(KeyRange.ALL))).value();
+        return StoreReplies.await(store.read(RangeQuery.of(KeyRange.ALL))).value();
     }
 
     /** Returns the revisions. */
@@ -144,7 +144,7 @@ class ShardCommandsTest {
             commands.until("doctor", "quota is exhausted in events");
             commands.until("doctor", "space show events");
             commands.done("kv del z --space events");
-            HttpException.unless(store.compact(HttpException.unless(store.read(RangeQuery.of(KeyRange.ALL)))
+            StoreReplies.await(store.compact(StoreReplies.await(store.read(RangeQuery.of(KeyRange.ALL)))
                     .header()
                     .revision()));
 

@@ -1,5 +1,8 @@
 package meridian.cluster;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +88,7 @@ public final class Residencies implements AutoCloseable {
     /** Throws the {@link #strictRefusal}, if there is one. */
     public void requireServable(String id) {
         strictRefusal(id).ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(REFUSED, reason);
         });
     }
 
@@ -107,8 +110,7 @@ public final class Residencies implements AutoCloseable {
                 .filter(member -> member.isAlive() && residency.allows(member.site()))
                 .min(Comparator.comparing(ClusterMember::draining)
                         .thenComparing(member -> member.roundTrip().orElse(TIMEOUT)))
-                .orElseThrow(() ->
-                        new Refusal(Refusal.Code.UNAVAILABLE, "No node in " + residency.describe() + " is reachable."))
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "No node in " + residency.describe() + " is reachable."))
                 .node();
     }
 

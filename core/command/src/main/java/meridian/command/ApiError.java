@@ -16,6 +16,10 @@ public record ApiError(Refusal.Code code, String message, List<InvalidConfigExce
         this(code, message, List.of());
     }
 
+    public static ApiError of(Refusal refusal) {
+        return new ApiError(refusal.code(), refusal.getMessage());
+    }
+
     public AdminResponse response() {
         return AdminResponse.json(code.status(), Json.tree(this));
     }

@@ -21,6 +21,6 @@ public final class ApiFailure extends Failure {
 
     @Override
     boolean isTemporary() {
-        return is(Refusal.Code.UNAVAILABLE) || is(Refusal.Code.UNKNOWN_OUTCOME) || is(Refusal.Code.BUSY);
+        return error.code().isTemporary();
     }
 }

@@ -1,11 +1,16 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.UNAUTHENTICATED;
+
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.base.Address;
+import meridian.command.ApiError;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
@@ -36,7 +41,7 @@ public final class AdminAuth {
     /** A handler that receives the authenticated caller. */
     @FunctionalInterface
     public interface Page {
-        /** @throws HttpException with the error response */
+        /** @throws Refusal with the error response */
         AdminResponse respond(AdminRequest question, Caller caller);
     }
 
@@ -75,7 +80,7 @@ public final class AdminAuth {
     public Caller identify(AdminRequest question) {
         // Tokens are ignored while access control is off, so that one from an earlier cluster locks no client out.
         Optional<String> token = requiresLogin() ? tokenOf(question) : Optional.empty();
-        return HttpException.unless(callers.identify(token, question.certified(), unknown(question)))
+        return StoreReplies.await(callers.identify(token, question.certified(), unknown(question)))
                 .value();
     }
 
@@ -91,8 +96,8 @@ public final class AdminAuth {
     /** Also works without a leader, which is when operators need the console. */
     public void requireLogin(Caller caller) {
         if (caller instanceof Caller.Unauthenticated && !requiresLogin()) {
-            throw new HttpException(
-                    AdminResponse.FORBIDDEN,
+            throw new Refusal(
+                    PERMISSION_DENIED,
                     "Remote access to the console requires access control or a client certificate. Until then, open it on the node's own machine.");
         }
         store.as(caller).status();
@@ -100,7 +105,7 @@ public final class AdminAuth {
 
     public void requireRoot(Caller caller) {
         if (requiresLogin()) {
-            HttpException.unless(store.as(caller).accounts().status());
+            StoreReplies.await(store.as(caller).accounts().status());
         }
     }
 
@@ -120,14 +125,13 @@ public final class AdminAuth {
                 requireOwnPage(question);
             }
             return page.get().with("cache-control", "no-store");
-        } catch (HttpException e) {
+        } catch (Refusal e) {
             return refused(question, e);
         } catch (NotPermitted e) {
-            return refused(question, HttpException.of(e.error()));
-        } catch (Refusal e) {
-            return refused(question, new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage())));
+            return refused(question, StoreReplies.refusal(e.error()));
+
         } catch (IllegalArgumentException e) {
-            return refused(question, new HttpException(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage())));
+            return refused(question, new Refusal(INVALID, String.valueOf(e.getMessage()), e));
         }
     }
 
@@ -136,29 +140,29 @@ public final class AdminAuth {
                 .filter(type -> type.startsWith("application/json"))
                 .isPresent();
         if (!isJson || question.header(SENT_BY_CONSOLE).isEmpty()) {
-            throw new HttpException(
-                    AdminResponse.FORBIDDEN,
+            throw new Refusal(
+                    PERMISSION_DENIED,
                     "Changes need the headers 'X-Meridian-Console: 1' and 'Content-Type: application/json'.");
         }
     }
 
-    private AdminResponse refused(AdminRequest question, HttpException problem) {
-        if (problem.status() == AdminResponse.UNAUTHORIZED || problem.status() == AdminResponse.FORBIDDEN) {
+    private AdminResponse refused(AdminRequest question, Refusal problem) {
+        if (problem.code() == UNAUTHENTICATED || problem.code() == PERMISSION_DENIED) {
             audit.record(new AuditEntry(
                     nameOf(question),
                     question.from(),
                     "Console/" + question.method() + " " + question.path(),
                     question.query(),
                     AuditEntry.Outcome.REFUSED,
-                    String.valueOf(problem.getMessage())));
+                    problem.getMessage()));
         }
-        return problem.response().with("cache-control", "no-store");
+        return ApiError.of(problem).response().with("cache-control", "no-store");
     }
 
     private String nameOf(AdminRequest question) {
         try {
             return Caller.nameOf(identify(question));
-        } catch (HttpException _) {
+        } catch (Refusal _) {
             return "";
         }
     }

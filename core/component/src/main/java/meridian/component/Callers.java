@@ -1,5 +1,7 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Caller;
@@ -43,7 +45,7 @@ public record Callers(Accounts accounts) {
     /** Returns the reply if it accepts or refuses the credentials, and otherwise throws. */
     static <T> Reply<T> decided(Reply<T> reply) {
         if (reply instanceof Reply.NotApplied<T> || reply instanceof Reply.Unknown<T>) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, NOT_CHECKED);
+            throw new Refusal(UNAVAILABLE, NOT_CHECKED);
         }
         return reply;
     }

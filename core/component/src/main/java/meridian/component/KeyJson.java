@@ -1,5 +1,7 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
@@ -11,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.server.AdminRequest;
-import meridian.server.AdminResponse;
+import meridian.server.Refusal;
 
 /** Keys and values in JSON: as text if they are text, otherwise in Base64, marked by an additional field. */
 public final class KeyJson {
@@ -69,7 +71,7 @@ public final class KeyJson {
 
     private static Bytes require(Bytes key) {
         if (key.isEmpty()) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "A key is required.");
+            throw new Refusal(INVALID, "A key is required.");
         }
         return key;
     }
@@ -97,8 +99,7 @@ public final class KeyJson {
         String limit =
                 question.parameter("limit").filter(text -> !text.isEmpty()).orElse("50");
         if (!limit.matches("\\d{1,6}")) {
-            throw new HttpException(
-                    AdminResponse.BAD_REQUEST, "limit is '" + limit + "': give a number from 1 to 500.");
+            throw new Refusal(INVALID, "limit is '" + limit + "': give a number from 1 to 500.");
         }
         return Math.clamp(Integer.parseInt(limit), 1, 500);
     }

@@ -1,5 +1,7 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -88,8 +90,10 @@ public final class ObjectCache {
         if (entry == null) {
             entry = new Entry(folder.resolve(name), Math.max(ENTRY_BYTES_MIN, size));
             if (entry.size > bytesMax || !shrinkTo(bytesMax - entry.size)) {
-                throw new Refusal("The objects of the running queries exceed " + setting + ", which is "
-                        + Formats.bytes(bytesMax) + ".");
+                throw new Refusal(
+                        REFUSED,
+                        "The objects of the running queries exceed " + setting + ", which is " + Formats.bytes(bytesMax)
+                                + ".");
             }
             entries.put(entry.file, entry);
             bytes += entry.size;

@@ -1,5 +1,7 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,6 +127,7 @@ public final class Quarantine implements RunningComponent {
     public synchronized Start begin(String item, Scope scope) {
         Refusal.unless(
                 !contains(item),
+                REFUSED,
                 item
                         + " is quarantined, because nodes have crashed twice while starting it: deploy another version, or see `meridian quarantine --help`");
         if (starting.merge(item, 1, Integer::sum) == 1) {

@@ -1,5 +1,8 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -153,9 +156,9 @@ public final class ReplicaVerifier {
                 TIMEOUT.dividedBy(2),
                 () -> groups.checksum(question.group, question.request).isPresent());
         Future<StateChecksum> result = groups.checksum(question.group, question.request)
-                .orElseThrow(() -> new Refusal("It has not received the request."));
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "It has not received the request."));
         boolean done = Poll.until(POLL_INTERVAL, result::isDone);
-        Refusal.unless(!result.isCancelled(), "The request was canceled.");
+        Refusal.unless(!result.isCancelled(), REFUSED, "The request was canceled.");
         return new Answer(done ? result.resultNow() : null);
     }
 

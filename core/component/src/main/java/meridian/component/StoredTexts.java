@@ -1,5 +1,7 @@
 package meridian.component;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -21,7 +23,7 @@ public record StoredTexts(NodeContext node, String resource) {
     }
 
     private static Refusal unavailable(String reason) {
-        return new Refusal(Refusal.Code.UNAVAILABLE, "The object storage is unavailable: " + reason);
+        return new Refusal(UNAVAILABLE, "The object storage is unavailable: " + reason);
     }
 
     private <T> T service(Class<T> type) {

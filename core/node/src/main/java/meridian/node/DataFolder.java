@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -56,8 +58,10 @@ public final class DataFolder implements AutoCloseable {
         DataFolder folder = claim(path, cluster, node, encryption, disk, randomness);
         if (disk.exists(restoring(path))) {
             folder.close();
-            throw new Refusal("The data folder " + path
-                    + " belongs to a partially restored cluster: restore it again (./meridian snapshot restore).");
+            throw new Refusal(
+                    REFUSED,
+                    "The data folder " + path
+                            + " belongs to a partially restored cluster: restore it again (./meridian snapshot restore).");
         }
         if (disk.exists(path.resolve(DUPLICATE))) {
             folder.close();
@@ -93,8 +97,10 @@ public final class DataFolder implements AutoCloseable {
     private static Refusal inUse(Path path) {
         String holder =
                 FolderLock.holder(path).map(used -> "process " + used.pid()).orElse("another process");
-        return new Refusal("The data folder " + path + " is in use by " + holder
-                + ": stop that one first, or give this node a folder of its own (node.data).");
+        return new Refusal(
+                REFUSED,
+                "The data folder " + path + " is in use by " + holder
+                        + ": stop that one first, or give this node a folder of its own (node.data).");
     }
 
     private static Identity identify(Path path, Identity fresh, Disk disk) {
@@ -109,15 +115,20 @@ public final class DataFolder implements AutoCloseable {
         }
         Identity identity = found.get();
         if (!identity.cluster().equals(cluster)) {
-            throw new Refusal("The data folder " + path + " belongs to cluster '" + identity.cluster() + "', not to '"
-                    + cluster + "': use another folder (node.data), or correct cluster.name.");
+            throw new Refusal(
+                    REFUSED,
+                    "The data folder " + path + " belongs to cluster '" + identity.cluster() + "', not to '" + cluster
+                            + "': use another folder (node.data), or correct cluster.name.");
         }
         if (!identity.node().equals(node)) {
-            throw new Refusal("The data folder " + path + " belongs to node '" + identity.node() + "', not to '" + node
-                    + "': use another folder (node.data), or correct node.id.");
+            throw new Refusal(
+                    REFUSED,
+                    "The data folder " + path + " belongs to node '" + identity.node() + "', not to '" + node
+                            + "': use another folder (node.data), or correct node.id.");
         }
         if (!identity.dataKeyId().equals(fresh.dataKeyId())) {
-            throw new Refusal("The data folder " + path + keyMismatch(identity.dataKeyId(), fresh.dataKeyId()));
+            throw new Refusal(
+                    REFUSED, "The data folder " + path + keyMismatch(identity.dataKeyId(), fresh.dataKeyId()));
         }
         return identity;
     }
@@ -142,8 +153,10 @@ public final class DataFolder implements AutoCloseable {
 
     /** The error for corrupt node data. */
     static Refusal damaged(NodeId node, Exception reason) {
-        return new Refusal(node + "'s data is damaged: " + reason.getMessage() + ". It will not start from it."
-                + " To rejoin empty: ./meridian up --rejoin " + node);
+        return new Refusal(
+                REFUSED,
+                node + "'s data is damaged: " + reason.getMessage() + ". It will not start from it."
+                        + " To rejoin empty: ./meridian up --rejoin " + node);
     }
 
     /** Blocks later starts too. Otherwise a clone would take over, with old data, when its original restarts. */
@@ -153,15 +166,19 @@ public final class DataFolder implements AutoCloseable {
     }
 
     private Refusal duplicate(String witness) {
-        return new Refusal(witness + " was connected to another process that runs as " + identity.node()
-                + ", so one of the two machines is a clone. If it is this one, empty its data folder and give it another"
-                + " node.id. Otherwise stop the clone, and delete " + path.resolve(DUPLICATE) + ".");
+        return new Refusal(
+                REFUSED,
+                witness + " was connected to another process that runs as " + identity.node()
+                        + ", so one of the two machines is a clone. If it is this one, empty its data folder and give it another"
+                        + " node.id. Otherwise stop the clone, and delete " + path.resolve(DUPLICATE) + ".");
     }
 
     private static void refuseForeignFiles(Path path, Disk disk) {
         if (!isUntouched(path, disk)) {
-            throw new Refusal("The data folder " + path + " is not empty and has no " + IDENTITY
-                    + ": use an empty folder, or put the file back.");
+            throw new Refusal(
+                    REFUSED,
+                    "The data folder " + path + " is not empty and has no " + IDENTITY
+                            + ": use an empty folder, or put the file back.");
         }
     }
 
@@ -184,7 +201,8 @@ public final class DataFolder implements AutoCloseable {
     /** Throws {@link Refusal} if the folder contains node data. */
     public static void requireUnused(Path path, Disk disk) {
         if (disk.exists(path.resolve(IDENTITY)) || !isUntouched(path, disk)) {
-            throw new Refusal("The data folder " + path + " is not empty: use another one, or delete what is in it.");
+            throw new Refusal(
+                    REFUSED, "The data folder " + path + " is not empty: use another one, or delete what is in it.");
         }
     }
 
@@ -197,8 +215,10 @@ public final class DataFolder implements AutoCloseable {
     public static void delete(NodeConfig node, Disk disk) {
         Path path = node.node().data();
         if (!disk.exists(path.resolve(IDENTITY)) && !isUntouched(path, disk)) {
-            throw new Refusal(path + " is not a Meridian data folder (it has no " + IDENTITY
-                    + ") and is not deleted: delete it yourself, or correct node.data.");
+            throw new Refusal(
+                    REFUSED,
+                    path + " is not a Meridian data folder (it has no " + IDENTITY
+                            + ") and is not deleted: delete it yourself, or correct node.data.");
         }
         disk.delete(path.resolve(RAFT));
         disk.delete(path.resolve(STORE));

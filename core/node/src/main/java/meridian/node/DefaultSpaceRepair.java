@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,9 +61,11 @@ final class DefaultSpaceRepair {
             List<NodeId> peers =
                     transport.links().stream().map(LinkStatus::peer).toList();
             if (peers.isEmpty() && ports.ticker().since(begin).compareTo(ALONE_AFTER) > 0) {
-                throw new Refusal(transport.self() + "'s data is damaged: " + damage.getMessage()
-                        + ". It will not start from it, and keeps its files, which may be the only copy. If the"
-                        + " cluster has other nodes, start them first. Otherwise restore a backup.");
+                throw new Refusal(
+                        REFUSED,
+                        transport.self() + "'s data is damaged: " + damage.getMessage()
+                                + ". It will not start from it, and keeps its files, which may be the only copy. If the"
+                                + " cluster has other nodes, start them first. Otherwise restore a backup.");
             }
             return Rejoin.othersHaveAllWrites(transport, peers, raft.timeouts().request());
         });

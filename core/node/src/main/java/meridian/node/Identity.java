@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +48,10 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
             JsonNode json = Json.read(content);
             int format = json.path("format").asInt();
             if (format > FORMAT) {
-                throw new Refusal(file + " is of format " + format + ", this version of Meridian supports up to "
-                        + FORMAT + ": start the node with the newer version that created it.");
+                throw new Refusal(
+                        REFUSED,
+                        file + " is of format " + format + ", this version of Meridian supports up to " + FORMAT
+                                + ": start the node with the newer version that created it.");
             }
             return new Identity(
                     json.required("cluster").asText(),

@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,13 +9,13 @@ import meridian.access.Caller;
 import meridian.base.NodeId;
 import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /** Lets an operator delay or cut the links to other nodes, to simulate regions and failures. */
 record LinkPage(NodeConfig.Links config, NettyTransport transport, AccessControl access, AdminAuth guard)
@@ -34,7 +36,7 @@ record LinkPage(NodeConfig.Links config, NettyTransport transport, AccessControl
 
     private AdminResponse shapeAs(AdminRequest question, Caller caller) {
         if (access.authorizer(caller).admin().isPresent()) {
-            throw new HttpException(AdminResponse.FORBIDDEN, "This requires the root role.");
+            throw new Refusal(PERMISSION_DENIED, "This requires the root role.");
         }
         return shape(question);
     }

@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +42,7 @@ final class MemberDrain {
     Set<String> pending(NodeId member) throws InterruptedException, ExecutionException {
         if (cluster.nodes(each -> !each.draining() && !each.node().equals(member))
                 .isEmpty()) {
-            throw new Refusal("No other member can take over from " + member + ".");
+            throw new Refusal(REFUSED, "No other member can take over from " + member + ".");
         }
         Map<NodeId, Progress> responses =
                 progress.callAll(member.name(), TIMEOUT).get();
@@ -50,7 +52,7 @@ final class MemberDrain {
                 .forEach(node -> pending.add(node + " has not reported yet"));
         for (Progress each : responses.values()) {
             if (!each.refusal.isEmpty()) {
-                throw new Refusal(each.refusal);
+                throw new Refusal(REFUSED, each.refusal);
             }
             pending.addAll(each.pending);
         }

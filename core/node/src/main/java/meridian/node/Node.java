@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +36,6 @@ import meridian.component.ComponentStatus;
 import meridian.component.DamagedCopies;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
-import meridian.component.HttpException;
 import meridian.component.ImpactReport;
 import meridian.component.Listeners;
 import meridian.component.NodeContext;
@@ -43,6 +44,7 @@ import meridian.component.NodeSettings;
 import meridian.component.PendingRestore;
 import meridian.component.Quarantine;
 import meridian.component.RunningComponent;
+import meridian.component.StoreReplies;
 import meridian.component.api.Api;
 import meridian.component.api.ClusterLocks;
 import meridian.component.api.Endpoints;
@@ -142,9 +144,12 @@ public final class Node implements AutoCloseable {
                 }
             } catch (Replicator.WritesLost e) {
                 node.close();
-                throw new Refusal(config.node().id() + " will not start: " + e.getMessage()
-                        + ". Copy its data folder. To accept the loss: ./meridian up --rejoin "
-                        + config.node().id());
+                throw new Refusal(
+                        REFUSED,
+                        config.node().id() + " will not start: " + e.getMessage()
+                                + ". Copy its data folder. To accept the loss: ./meridian up --rejoin "
+                                + config.node().id(),
+                        e);
             } catch (RuntimeException | InterruptedException e) {
                 node.close();
                 throw e;
@@ -310,7 +315,7 @@ public final class Node implements AutoCloseable {
                 (_, member) -> drain.pending(new NodeId(member)).toArray(String[]::new));
         api.audited(
                 ClusterApi.FINISH_UPGRADE,
-                (_, _) -> HttpException.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
+                (_, _) -> StoreReplies.await(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
                         .value());
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());

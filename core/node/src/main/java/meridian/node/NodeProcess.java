@@ -1,5 +1,7 @@
 package meridian.node;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,8 +97,10 @@ public final class NodeProcess {
 
     private static void requireJava() {
         if (Runtime.version().compareToIgnoreOptional(JAVA_OLDEST) < 0) {
-            throw new Refusal("This is Java " + Runtime.version() + " and Meridian needs " + JAVA_OLDEST
-                    + " or newer: set JAVA_HOME to such a JDK.");
+            throw new Refusal(
+                    REFUSED,
+                    "This is Java " + Runtime.version() + " and Meridian needs " + JAVA_OLDEST
+                            + " or newer: set JAVA_HOME to such a JDK.");
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.raft;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +62,7 @@ final class RaftStart {
         LOG.error("The log in {} is unusable", folder, failure);
         String message = "the log in " + folder + " cannot be used: " + Failures.message(failure);
         return failure instanceof Refusal || SystemErrors.isCauseOf(failure)
-                ? new Refusal("Failed to start: " + message)
+                ? new Refusal(REFUSED, "Failed to start: " + message)
                 : new DamagedLog(message, failure);
     }
 }

@@ -1,8 +1,12 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.INVALID;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -95,5 +99,14 @@ public record AdminRequest(
         return Optional.ofNullable(
                         new QueryStringDecoder(query, false).parameters().get(name))
                 .map(List::getFirst);
+    }
+
+    /** Parses the body. An empty one stands for an empty object. */
+    public JsonNode json() {
+        try {
+            return body.isEmpty() ? Json.object() : Json.read(body.array());
+        } catch (IOException e) {
+            throw new Refusal(INVALID, "The request body is not JSON.", e);
+        }
     }
 }

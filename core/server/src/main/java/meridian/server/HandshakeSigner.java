@@ -1,5 +1,8 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -104,6 +107,7 @@ public final class HandshakeSigner {
         PrivateKey key = keys.get(request.publicKey);
         Refusal.unless(
                 key != null && ALGORITHMS.contains(request.algorithm) && isSignedByServer(request.data),
+                INVALID,
                 "It signs only a server's part of a TLS handshake.");
         try {
             Signature signature = Signature.getInstance(request.algorithm);
@@ -120,7 +124,7 @@ public final class HandshakeSigner {
             signature.update(request.data.array());
             return Bytes.wrap(signature.sign());
         } catch (GeneralSecurityException e) {
-            throw new Refusal("The key does not support this signature: " + e.getMessage());
+            throw new Refusal(REFUSED, "The key does not support this signature: " + e.getMessage(), e);
         }
     }
 

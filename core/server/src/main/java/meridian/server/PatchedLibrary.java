@@ -1,5 +1,7 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.lang.reflect.Field;
 
 /**
@@ -15,6 +17,7 @@ public final class PatchedLibrary {
     public static void requireVersion(String library, String patched, String found) {
         Refusal.unless(
                 patched.equals(found),
+                REFUSED,
                 "Meridian patches " + library + " " + patched + ", but the class path has version " + found
                         + ". Restore the library, or review the patches as docs/patches.md describes.");
     }

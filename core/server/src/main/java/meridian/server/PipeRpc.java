@@ -193,7 +193,7 @@ public final class PipeRpc {
                     : response.putPOJO("result", handler.handle(message.path("request")));
         } catch (InterruptedException | ExecutionException | RuntimeException | Error e) {
             Tasks.report(e);
-            if (e.getCause() instanceof InvalidConfigException invalid) {
+            if (!(e instanceof Refusal) && e.getCause() instanceof InvalidConfigException invalid) {
                 return response.putPOJO("problems", invalid.problems());
             }
             return response.put("error", String.valueOf(e.getMessage()));

@@ -1,5 +1,7 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -39,11 +41,11 @@ public final class PortOwner {
         try {
             return start.get();
         } catch (Listener.PortUnavailable e) {
-            throw new Refusal(String.valueOf(e.getMessage()));
+            throw new Refusal(REFUSED, String.valueOf(e.getMessage()), e);
         } catch (UncheckedIOException e) {
-            throw new Refusal(refusal(setting, address, e));
+            throw new Refusal(REFUSED, refusal(setting, address, e), e);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(setting.substring(0, setting.indexOf('.')) + ": " + e.getMessage());
+            throw new Refusal(REFUSED, setting.substring(0, setting.indexOf('.')) + ": " + e.getMessage(), e);
         }
     }
 

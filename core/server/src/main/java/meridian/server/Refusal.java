@@ -2,11 +2,16 @@ package meridian.server;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
+import org.jspecify.annotations.Nullable;
 
-/** A refused start or operation, with a message that gives the operator the cause and the remedy. */
+/**
+ * A start, a request or an operation that has failed for a reason other than a bug. Its code is for programs, and its message gives a
+ * person the cause and the remedy. Both reach the caller of another node or process.
+ */
 public final class Refusal extends RuntimeException {
     private final Code code;
 
@@ -40,20 +45,26 @@ public final class Refusal extends RuntimeException {
             return status;
         }
 
+        /** Returns the code for the error response of another HTTP API. */
         public static Code of(int status) {
             return Stream.of(values())
                     .filter(each -> each.status == status)
                     .findFirst()
                     .orElse(REFUSED);
         }
-    }
 
-    public Refusal(String message) {
-        this(Code.REFUSED, message);
+        /** Returns whether the same request may succeed later, without anyone's action. */
+        public boolean isTemporary() {
+            return this == BUSY || this == UNAVAILABLE || this == UNKNOWN_OUTCOME;
+        }
     }
 
     public Refusal(Code code, String message) {
-        super(message);
+        this(code, message, null);
+    }
+
+    public Refusal(Code code, String message, @Nullable Throwable cause) {
+        super(message, cause);
         this.code = code;
     }
 
@@ -68,9 +79,29 @@ public final class Refusal extends RuntimeException {
         return code;
     }
 
-    public static void unless(boolean holds, String message) {
+    @Override
+    public String getMessage() {
+        return Objects.requireNonNull(super.getMessage());
+    }
+
+    public static void unless(boolean holds, Code code, String message) {
         if (!holds) {
-            throw new Refusal(message);
+            throw new Refusal(code, message);
+        }
+    }
+
+    /** Work that waits, and is interrupted only when the node stops. */
+    public interface Wait<T> {
+        T get() throws InterruptedException;
+    }
+
+    /** Returns the result of the work, or refuses because the node is stopping. */
+    public static <T> T unlessStopping(Wait<T> work) {
+        try {
+            return work.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Refusal(Code.UNAVAILABLE, "The node is stopping.", e);
         }
     }
 
@@ -83,9 +114,9 @@ public final class Refusal extends RuntimeException {
         try {
             return parser.apply(disk.read(file));
         } catch (UncheckedIOException e) {
-            throw new Refusal(setting + ": " + file + " cannot be read: " + e.getMessage());
+            throw new Refusal(Code.REFUSED, setting + ": " + file + " cannot be read: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(setting + ": " + file + ", " + e.getMessage());
+            throw new Refusal(Code.REFUSED, setting + ": " + file + ", " + e.getMessage(), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.DecoderException;
@@ -105,7 +106,7 @@ class TasksTest {
     @Test
     void refusals_and_failures_of_the_network_are_no_bugs() {
         assertThat(List.of(
-                        new Refusal("no"),
+                        new Refusal(REFUSED, "no"),
                         new IOException("reset"),
                         new DecoderException("not HTTP"),
                         new CompletionException(new NumberFormatException())))

@@ -1,5 +1,8 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +21,8 @@ import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.net.Service;
 import meridian.raft.Failures;
 import meridian.raft.StateMachine;
@@ -145,13 +148,18 @@ final class Checkpoints {
 
     private Created createHere(Create request) {
         String title = "the replica of group " + request.group;
-        Refusal.unless(node.diskAlarm().reserve().available() > 0, "its disk is full, except for node.disk-reserve");
-        GroupControl group = host.group(request.group).orElseThrow(() -> new Refusal(title + " is not open"));
+        Refusal.unless(
+                node.diskAlarm().reserve().available() > 0, REFUSED, "its disk is full, except for node.disk-reserve");
+        GroupControl group =
+                host.group(request.group).orElseThrow(() -> new Refusal(UNAVAILABLE, title + " is not open"));
         if (request.group == 0) {
-            HttpException.unless(group.catchUp());
+            StoreReplies.await(group.catchUp());
         }
         StoreMachine machine = group.machine();
-        Refusal.unless(Poll.until(CATCH_UP_MAX, () -> isComplete(machine, request.revision)), title + " lags behind");
+        Refusal.unless(
+                Poll.until(CATCH_UP_MAX, () -> isComplete(machine, request.revision)),
+                UNAVAILABLE,
+                title + " lags behind");
         Path folder = root.resolve(request.export).resolve(Integer.toString(request.group));
         try (StateMachine.Snapshot snapshot = machine.snapshot()) {
             disk.createPrivateFolder(root.resolve(request.export));
@@ -160,9 +168,10 @@ final class Checkpoints {
             owners.put(request.export, new NodeId(request.owner));
         }
         // The deletion of a replica may have removed some of the links before they were moved.
-        Refusal.unless(host.group(request.group).equals(Optional.of(group)), title + " was closed");
+        Refusal.unless(host.group(request.group).equals(Optional.of(group)), UNAVAILABLE, title + " was closed");
         Refusal.unless(
                 request.revision == 0 || State.peek(folder, node.encryption()).compacted() <= request.revision,
+                UNAVAILABLE,
                 title + " was compacted");
         return new Created(disk.list(folder).stream()
                 // RocksDB needs neither its diagnostic log nor the copy of its settings.
@@ -179,6 +188,7 @@ final class Checkpoints {
         try (View view = machine.view()) {
             Refusal.unless(
                     view.alarms().stream().noneMatch(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT),
+                    REFUSED,
                     "replicas differ: see meridian alarm");
             return view.closed(KeyRange.ALL) >= revision;
         }

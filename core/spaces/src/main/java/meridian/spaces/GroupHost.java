@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -99,7 +101,7 @@ final class GroupHost {
                     CompletableFuture.anyOf(each.opening.result(), each.opening.damaged())
                             .get();
                 } catch (ExecutionException e) {
-                    throw new Refusal(each.advice() + ". " + e.getMessage());
+                    throw new Refusal(REFUSED, each.advice() + ". " + e.getMessage(), e);
                 }
             }
         }

@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.Optional;
 import meridian.base.NodeId;
@@ -25,8 +27,10 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
                         : (space.survival() == Survival.NODE && !staying.isEmpty())
                                 || placement().lack(staying).isEmpty());
         if (!canMoveVote && !status.changesAcceptors()) {
-            throw new Refusal("Space " + space.name() + " would have no majority without " + member
-                    + ". Start its voters, add a member that can replace it, or delete the space.");
+            throw new Refusal(
+                    REFUSED,
+                    "Space " + space.name() + " would have no majority without " + member
+                            + ". Start its voters, add a member that can replace it, or delete the space.");
         }
     }
 

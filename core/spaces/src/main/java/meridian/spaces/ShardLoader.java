@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -37,7 +39,9 @@ record ShardLoader(SystemGroup first, NodeContext node) {
             } catch (RuntimeException e) {
                 LOG.debug("Failed to restore group {}", group.number(), e);
                 failures.add(new Refusal(
-                        "shard " + group.number() + " of space " + space.name() + ": " + Failures.message(e)));
+                        REFUSED,
+                        "shard " + group.number() + " of space " + space.name() + ": " + Failures.message(e),
+                        e));
             }
         }
         if (!failures.isEmpty()) {

@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -138,7 +140,7 @@ public final class SpaceBackup {
     }
 
     private static Path resolve(Path folder, String name) {
-        Refusal.unless(name.matches("\\w[\\w.-]*"), "The backup has an invalid file name.");
+        Refusal.unless(name.matches("\\w[\\w.-]*"), REFUSED, "The backup has an invalid file name.");
         return folder.resolve(name);
     }
 
@@ -168,7 +170,7 @@ public final class SpaceBackup {
         if (requested.join() instanceof Outcome.Applied<T>(T value)) {
             return value;
         }
-        throw new Refusal("a Paxos space cannot be read: " + requested.join());
+        throw new Refusal(REFUSED, "a Paxos space cannot be read: " + requested.join());
     }
 
     /**

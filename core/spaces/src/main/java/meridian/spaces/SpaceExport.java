@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +60,10 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
             } catch (CancellationException e) {
                 throw e;
             } catch (IllegalStateException e) {
-                Refusal.unless(attempt < ATTEMPTS, "the spaces could not be copied at one revision: " + e.getMessage());
+                Refusal.unless(
+                        attempt < ATTEMPTS,
+                        REFUSED,
+                        "the spaces could not be copied at one revision: " + e.getMessage());
                 LOG.info("Failed to copy the spaces at one revision; retrying: {}", e.getMessage());
                 if (e instanceof Checkpoints.Unavailable unavailable) {
                     failed.add(unavailable.node);

@@ -15,8 +15,8 @@ import meridian.base.KeyRange;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.server.Tasks;
 import meridian.store.Reply;
 
@@ -48,7 +48,7 @@ final class SpaceResidency {
                 node.residencies().catchUp();
                 context.first().catalogue().ofClients().stream()
                         .filter(space -> !wanted(space).equals(space.restrictions()))
-                        .forEach(space -> HttpException.unless(update(space.name(), UnaryOperator.identity())));
+                        .forEach(space -> StoreReplies.await(update(space.name(), UnaryOperator.identity())));
             }
         });
     }

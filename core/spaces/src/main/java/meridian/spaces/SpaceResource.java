@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Collection;
@@ -13,8 +15,8 @@ import meridian.base.Bytes;
 import meridian.base.Poll;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.component.api.Change;
 import meridian.component.api.Declaration;
 import meridian.component.api.Denials;
@@ -60,7 +62,7 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Spac
     }
 
     private static boolean done(CompletableFuture<Reply<Boolean>> change) {
-        return HttpException.unless(CompletableFuture.completedFuture(change.join()))
+        return StoreReplies.await(CompletableFuture.completedFuture(change.join()))
                 .value();
     }
 
@@ -185,6 +187,7 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Spac
         requireOfClients(change.name());
         Refusal.unless(
                 !change.name().equals(Spaces.DEFAULT) || !change.residency().restricts(),
+                INVALID,
                 "Every node needs the default space: create another space for keys with a residency.");
         change.current()
                 .filter(old -> !old.survive().equals(change.wanted().survive()))
@@ -207,6 +210,7 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Spac
     private static void requireOfClients(String name) {
         Refusal.unless(
                 !name.startsWith(Spaces.INTERNAL),
+                INVALID,
                 "Spaces that begin with " + Spaces.INTERNAL + " belong to the nodes.");
     }
 

@@ -1,5 +1,8 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -25,9 +28,9 @@ import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.BackupSource;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
+import meridian.component.StoreReplies;
 import meridian.component.api.Declaration;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.server.Refusal;
@@ -61,7 +64,8 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
 
     @Override
     public void backUp(Items items) {
-        Refusal.unless(SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), PendingRestore.MESSAGE);
+        Refusal.unless(
+                SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), REFUSED, PendingRestore.MESSAGE);
         new SpaceExport(context, host, checkpoints, node).write(items);
     }
 
@@ -78,13 +82,16 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
     @Override
     public boolean exists(String name) {
         Refusal.unless(
-                !name.startsWith(Spaces.INTERNAL), "Names that begin with " + Spaces.INTERNAL + " are reserved.");
+                !name.startsWith(Spaces.INTERNAL),
+                INVALID,
+                "Names that begin with " + Spaces.INTERNAL + " are reserved.");
         return name.equals(Spaces.DEFAULT) || spaces.exists(name);
     }
 
     @Override
     public void restore(String name, Iterator<byte[]> records) {
-        Refusal.unless(SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), PendingRestore.MESSAGE);
+        Refusal.unless(
+                SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), REFUSED, PendingRestore.MESSAGE);
         if (node.restore().isPending()
                 && context.first()
                         .catalogue()
@@ -115,7 +122,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
     private Store create(String name, byte[] entry) {
         try {
             if (!spaces.exists(name)) {
-                HttpException.unless(spaces.create(
+                StoreReplies.await(spaces.create(
                         place(CreateSpaceRequest.newBuilder().mergeFrom(entry).setName(name))
                                 .build()));
             }
@@ -124,7 +131,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
         }
         Supplier<Optional<Store>> store =
                 () -> context.first().catalogue().space(name).flatMap(space -> host.stores.store(space.number()));
-        Refusal.unless(Poll.until(TIMEOUT, () -> store.get().isPresent()), "Space " + name + " did not open.");
+        Refusal.unless(Poll.until(TIMEOUT, () -> store.get().isPresent()), REFUSED, "Space " + name + " did not open.");
         return store.get().orElseThrow();
     }
 
@@ -200,7 +207,8 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
     private static void writeAll(Stream<Transaction> transactions, int atOnce, Store store) {
         transactions
                 .gather(Gatherers.mapConcurrent(atOnce, puts -> write(puts, store)))
-                .forEach(reply -> Refusal.unless(reply instanceof Reply.Done<?>, "Failed to write a key: " + reply));
+                .forEach(reply ->
+                        Refusal.unless(reply instanceof Reply.Done<?>, REFUSED, "Failed to write a key: " + reply));
     }
 
     /** Repeated through an election or a split, since each key is written with one value. */

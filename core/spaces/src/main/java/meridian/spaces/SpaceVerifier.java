@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +107,7 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
                 List<NodeId> voters = Member.voters(group.members()).stream()
                         .filter(voter -> each.getValue().contains(voter.name()))
                         .toList();
-                Refusal.unless(!voters.isEmpty(), "No voter is known to have a correct replica.");
+                Refusal.unless(!voters.isEmpty(), REFUSED, "No voter is known to have a correct replica.");
                 NodeId source =
                         voters.get(Math.floorMod(node.environment().randomness().nextLong(), voters.size()));
                 if (group.role() == Role.LEADER) {
@@ -114,6 +116,7 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
                 control.rebuildFrom(source);
                 Refusal.unless(
                         Poll.until(TIMEOUT, () -> !control.machine().isDiverged()),
+                        REFUSED,
                         "The replica of " + name(each.getKey()) + " is not rebuilt yet.");
             }
             sources.remove(each.getKey(), each.getValue());

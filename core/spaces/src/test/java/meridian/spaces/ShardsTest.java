@@ -25,7 +25,7 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -255,8 +255,7 @@ class ShardsTest {
             Store store = primed(new TestSpaces(cluster, 0)
                     .create(sharded("bank").setSurvive("none").setCopies(1)));
 
-            long deleted = HttpException.unless(
-                            store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false))))
+            long deleted = StoreReplies.await(store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false))))
                     .header()
                     .revision();
 
@@ -309,7 +308,7 @@ class ShardsTest {
 
     private static void readHotKeys(Store store) {
         IntStream.range(0, 200)
-                .forEach(i -> HttpException.unless(store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
+                .forEach(i -> StoreReplies.await(store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
     }
 
     @Test

@@ -15,7 +15,7 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -75,13 +75,13 @@ record TestSpaces(TestCluster cluster, int node) {
         List<Operation> puts = Stream.of(keys)
                 .<Operation>map(key -> Operation.Put.of(Bytes.utf8(key), value))
                 .toList();
-        return HttpException.unless(store.transact(new Transaction(List.of(), puts, List.of())))
+        return StoreReplies.await(store.transact(new Transaction(List.of(), puts, List.of())))
                 .header()
                 .revision();
     }
 
     List<KeyValue> all(String space) {
-        return HttpException.unless(store(space).read(RangeQuery.of(KeyRange.ALL)))
+        return StoreReplies.await(store(space).read(RangeQuery.of(KeyRange.ALL)))
                 .value()
                 .keyValues();
     }

@@ -1,5 +1,7 @@
 package meridian.autoscale;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +29,7 @@ final class Endpoints implements AutoCloseable {
 
     EndpointClient get(String name) {
         return Optional.ofNullable(clients.get(name))
-                .orElseThrow(() -> new Refusal("the controller's node lacks autoscale.endpoints." + name));
+                .orElseThrow(() -> new Refusal(REFUSED, "the controller's node lacks autoscale.endpoints." + name));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package meridian.autoscale;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Optional;
 import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.KubernetesDriver;
@@ -72,6 +74,8 @@ record Resources(
     }
 
     <T> T use(Class<T> type, String name) {
-        return node.services().find(type).orElseThrow(() -> new Refusal("the controller's node runs without " + name));
+        return node.services()
+                .find(type)
+                .orElseThrow(() -> new Refusal(REFUSED, "the controller's node runs without " + name));
     }
 }

@@ -1,5 +1,8 @@
 package meridian.autoscale;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -150,7 +153,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         }
         Target target = Target.parse(file.text());
         if (!(target.workload() instanceof ProcessSpec)) {
-            Refusal.unless(file.survive() == null, "Only the process driver places instances: remove --survive.");
+            Refusal.unless(
+                    file.survive() == null, REFUSED, "Only the process driver places instances: remove --survive.");
             return YamlTree.withKey(
                     file.text(),
                     TargetKind.REGIONS,
@@ -171,7 +175,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     private static List<String> regions(ScaleState.Entry entry, ScaleApi.Selection selection) {
         String region = selection.region();
         if (region != null && !entry.regions().contains(region)) {
-            throw new Refusal("Target \"" + entry.name() + "\" runs only in " + Formats.list(entry.regions()) + ".");
+            throw new Refusal(
+                    REFUSED, "Target \"" + entry.name() + "\" runs only in " + Formats.list(entry.regions()) + ".");
         }
         return region == null ? entry.regions() : List.of(region);
     }
@@ -279,8 +284,10 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     private boolean set(Request request, ScaleApi.Resize resize) {
         Policy policy = find(request, Action.WRITE, resize.name()).target().policy();
         if (resize.size() < policy.min() || resize.size() > policy.max()) {
-            throw new Refusal("The size must be from " + policy.min() + " to " + policy.max()
-                    + "; change min or max in the file first.");
+            throw new Refusal(
+                    REFUSED,
+                    "The size must be from " + policy.min() + " to " + policy.max()
+                            + "; change min or max in the file first.");
         }
         String reason = "set by " + (request.owner().isEmpty() ? "a user" : request.owner());
         return change(
@@ -307,17 +314,19 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     private boolean change(Request request, ScaleApi.Selection selection, PoolChange change) {
         ScaleState.Entry entry = find(request, Action.WRITE, selection.name());
         Permissions.ownerDenial(node, entry).ifPresent(reason -> {
-            throw new Refusal("Target \"" + entry.name() + "\" is not scaled: " + reason);
+            throw new Refusal(REFUSED, "Target \"" + entry.name() + "\" is not scaled: " + reason);
         });
         if (node.cluster()
                 .nodes(each -> regions(entry, selection).contains(each.site().region()))
                 .isEmpty()) {
-            throw new Refusal("The cluster has no node in " + Formats.list(regions(entry, selection))
-                    + "; apply the file with other regions.");
+            throw new Refusal(
+                    REFUSED,
+                    "The cluster has no node in " + Formats.list(regions(entry, selection))
+                            + "; apply the file with other regions.");
         }
         node.state().update(txn -> {
             if (!state.definition(entry.name()).get(txn).equals(Optional.of(entry.definition()))) {
-                throw new Refusal("Target \"" + entry.name() + "\" was changed meanwhile; try again.");
+                throw new Refusal(BUSY, "Target \"" + entry.name() + "\" was changed meanwhile; try again.");
             }
             for (String region : regions(entry, selection)) {
                 ScaleState.Rows rows = state.rows(entry.name(), region);
@@ -337,6 +346,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     private static void requireOwnFile(String name) {
         Refusal.unless(
                 !ServiceTarget.isOne(name),
+                REFUSED,
                 "Target \"" + name + "\" is a service of an application: change the application's file.");
     }
 
@@ -397,7 +407,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     private String[] logs(Request request, ScaleApi.Tail tail) {
         if (!(find(request, Action.READ, tail.name()).target().workload() instanceof ProcessSpec)) {
-            throw new Refusal("Only the process driver keeps logs.");
+            throw new Refusal(REFUSED, "Only the process driver keeps logs.");
         }
         return agent.logs()
                 .read(new InstanceLogs.Query(tail.name(), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES)))

@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -23,15 +25,17 @@ public record BackupConfig(
         Duration verifyEvery,
         long rate) {
     StorageLocation requireDestination() {
-        return to.orElseThrow(() -> new Refusal("This node has no backup.to in its configuration."));
+        return to.orElseThrow(() -> new Refusal(REFUSED, "This node has no backup.to in its configuration."));
     }
 
     /** Opens a region's destination. A folder is not created, since it would then be on this node's disk and not in that region. */
     Repository inRegion(String region, Encryption encryption, Disk disk) {
         StorageLocation location = Optional.ofNullable(regions.get(region))
-                .orElseThrow(() -> new Refusal("This node has no backup.regions." + region + " in its configuration."));
+                .orElseThrow(() ->
+                        new Refusal(REFUSED, "This node has no backup.regions." + region + " in its configuration."));
         Refusal.unless(
                 !location.url().startsWith("/") || disk.exists(Path.of(location.url())),
+                REFUSED,
                 "The folder of backup.regions." + region + " does not exist: mount it on all nodes.");
         return new Repository(location.open(disk), encryption);
     }

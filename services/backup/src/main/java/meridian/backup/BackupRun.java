@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,7 @@ record BackupRun(
         keyring.ifPresent(found -> {
             Refusal.unless(
                     found.dataKeyId().equals(node.encryption().keyId()),
+                    REFUSED,
                     "encryption.keyring was replaced by that of another data key.");
             repository.add(found);
         });
@@ -65,7 +68,9 @@ record BackupRun(
             regions.values().forEach(each -> prune(each, backup, keyring));
         }
         Refusal.unless(
-                backup.isComplete(), "Backup " + backup.name() + " is partial. " + String.join(" ", manifest.errors()));
+                backup.isComplete(),
+                REFUSED,
+                "Backup " + backup.name() + " is partial. " + String.join(" ", manifest.errors()));
     }
 
     /** Returns the regions' destinations that work. One that is down must not stop the backups of the other regions. */
@@ -140,8 +145,11 @@ record BackupRun(
             keyring.ifPresent(repository::retainOnly);
             repository.prune(backup, config.keep());
         } catch (Failure | UncheckedIOException e) {
-            throw new Refusal("Created backup " + backup.name()
-                    + ", but failed to delete old ones (backup.keep: 0 turns that off). " + e.getMessage());
+            throw new Refusal(
+                    REFUSED,
+                    "Created backup " + backup.name()
+                            + ", but failed to delete old ones (backup.keep: 0 turns that off). " + e.getMessage(),
+                    e);
         }
     }
 

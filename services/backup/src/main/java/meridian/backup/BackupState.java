@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -93,9 +95,11 @@ final class BackupState {
                     node.restore().isPending() && clusterRestored.get(txn).isEmpty();
             Refusal.unless(
                     restoring == (kind == Task.Kind.RESTORE_CLUSTER),
+                    REFUSED,
                     restoring ? PendingRestore.MESSAGE : "The restore has ended.");
             Refusal.unless(
                     task.get(txn).filter(this::isActive).isEmpty(),
+                    REFUSED,
                     "A backup or a restore is already running: see meridian backup status.");
             task.put(txn, new Task(id, kind, self, item, true, ""));
         });

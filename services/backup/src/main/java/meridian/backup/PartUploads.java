@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -95,7 +97,7 @@ final class PartUploads {
     private BackupWriter.Uploaded serve(Request request) {
         Repository repository = new Repository(
                 config.get().requireDestination().open(node.environment().disk()), node.encryption());
-        Refusal.unless(repository.isAnnounced(request.task), "Its backup.to is another folder or bucket.");
+        Refusal.unless(repository.isAnnounced(request.task), REFUSED, "Its backup.to is another folder or bucket.");
         if (!isRunning(request)) {
             node.state().catchUp();
         }

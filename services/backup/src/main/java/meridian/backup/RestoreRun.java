@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +38,10 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         return node.report().backupSources().stream()
                 .filter(each -> each.kind().equals(kind))
                 .findFirst()
-                .orElseThrow(() -> new Refusal("The configuration of "
-                        + node.links().self() + " does not enable the component for a " + kind + "."));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "The configuration of " + node.links().self() + " does not enable the component for a " + kind
+                                + "."));
     }
 
     /**
@@ -68,7 +72,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         if (!failed.isEmpty() || state.unrestored.get().isPresent()) {
             state.fenced(task, txn -> state.unrestored.put(txn, failed.toArray(String[]::new)));
         }
-        Refusal.unless(errors.isEmpty(), String.join(" ", errors.values()));
+        Refusal.unless(errors.isEmpty(), REFUSED, String.join(" ", errors.values()));
         shards.awaitAll(meter);
     }
 
@@ -97,6 +101,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         Refusal.unless(
                 !item.kind().equals(SpaceBackup.KIND)
                         || residency.allows(node.cluster().self()),
+                REFUSED,
                 "It must stay in " + residency.describe() + ": use a node there.");
         meter.expect(2 * item.bytes());
         meter.begin("verifying " + item.title());
@@ -105,6 +110,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         if (!state.creating.get().equals(Optional.of(task.id()))) {
             Refusal.unless(
                     !source(item.kind()).exists(wanted.as()),
+                    REFUSED,
                     "There is already a " + item.kind() + " " + wanted.as() + ", and a restore overwrites nothing.");
             state.fenced(task, txn -> state.creating.put(txn, task.id()));
         }
@@ -131,7 +137,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         meter.begin(item.title());
         source(item.kind()).restore(name, repository.records(item, bytes -> {
             meter.skipped(bytes);
-            Refusal.unless(!node.diskAlarm().wasRefusing(), "A disk is full, except for node.disk-reserve.");
+            Refusal.unless(!node.diskAlarm().wasRefusing(), REFUSED, "A disk is full, except for node.disk-reserve.");
         }));
         LOG.info("Restored {} {}", item.kind(), name);
     }

@@ -1,5 +1,7 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -67,7 +69,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                 state.task
                         .get()
                         .filter(Task::running)
-                        .orElseThrow(() -> new Refusal("No backup or restore is running.")),
+                        .orElseThrow(() -> new Refusal(REFUSED, "No backup or restore is running.")),
                 "The task was canceled.");
         return true;
     }

@@ -1,5 +1,8 @@
 package meridian.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -84,9 +87,10 @@ public final class ShardRestore {
             public Iterator<byte[]> read(String item, String section) {
                 Manifest.Item found = manifest.item(SpaceBackup.KIND, item);
                 return config.get().holding(found, repository, disk).records(found, section::equals, _ -> {
-                    Refusal.unless(!Thread.currentThread().isInterrupted(), "The node is stopping.");
+                    Refusal.unless(!Thread.currentThread().isInterrupted(), UNAVAILABLE, "The node is stopping.");
                     Refusal.unless(
                             node.diskAlarm().reserve().available() > 0,
+                            REFUSED,
                             "Its disk is full, except for node.disk-reserve.");
                 });
             }
@@ -100,7 +104,9 @@ public final class ShardRestore {
             meter.requireWanted();
             Map<NodeId, Report> all = reports.callAll(true, TIMEOUT).join();
             all.forEach((member, report) -> Refusal.unless(
-                    report.error.isEmpty(), "Failed to restore the shards of " + member + ": " + report.error));
+                    report.error.isEmpty(),
+                    REFUSED,
+                    "Failed to restore the shards of " + member + ": " + report.error));
             if (all.values().stream().allMatch(Report::done)) {
                 return;
             }

@@ -1,5 +1,7 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
@@ -31,14 +33,15 @@ record CacheBackups(BackupSource shared, ApplicationCaches applications) impleme
                 ? shared
                 : Optional.ofNullable(applications.clusters().get(item.substring(PREFIX.length())))
                         .flatMap(CacheCluster::backupSource)
-                        .orElseThrow(
-                                () -> new Refusal("These keys need an application of that name with a residency."));
+                        .orElseThrow(() ->
+                                new Refusal(REFUSED, "These keys need an application of that name with a residency."));
     }
 
     @Override
     public void backUp(Items items) throws InterruptedException, ExecutionException {
         Refusal.unless(
                 Poll.until(Duration.ofMinutes(1), () -> !applications.isMoving()),
+                REFUSED,
                 "The keys of an application are being moved into its residency.");
         shared.backUp(items);
         for (String name : applications.clusters().keySet()) {

@@ -1,5 +1,7 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,6 +107,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         long heap = Runtime.getRuntime().maxMemory();
         if (config.memory() > heap * HEAP_SHARE_MAX) {
             throw new Refusal(
+                    REFUSED,
                     "cache.memory is " + (config.memory() >> 20) + " MiB, more than 80% of the node's heap of "
                             + (heap >> 20) + " MiB: lower it, or give the node a larger heap.");
         }

@@ -1,5 +1,8 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +13,11 @@ import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /** The console's list of keys, with their types, TTLs and sizes. Like SCAN, it has those that the user may read. */
 record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {
@@ -33,9 +36,7 @@ record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {
                             List.of(List.of("SCAN", cursor, "MATCH", pattern, "COUNT", Integer.toString(limit))))
                     .getFirst();
             if (!(reply instanceof List<?> step)) {
-                throw new HttpException(
-                        text(reply).startsWith("NOPERM") ? AdminResponse.FORBIDDEN : AdminResponse.BAD_REQUEST,
-                        text(reply));
+                throw new Refusal(text(reply).startsWith("NOPERM") ? PERMISSION_DENIED : INVALID, text(reply));
             }
             cursor = text(step.getFirst());
             ((List<?>) step.getLast()).forEach(key -> keys.add(text(key)));

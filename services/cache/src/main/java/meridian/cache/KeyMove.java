@@ -1,5 +1,7 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -78,7 +80,7 @@ record KeyMove(LocalClient shared, String prefix) {
                         .toList());
         for (Object reply : replies) {
             if (reply instanceof String error && error.startsWith("-") && !error.startsWith("-BUSYKEY")) {
-                throw new Refusal("Failed to move the keys of an application: " + text(error));
+                throw new Refusal(REFUSED, "Failed to move the keys of an application: " + text(error));
             }
         }
         return replies.subList(1, replies.size());

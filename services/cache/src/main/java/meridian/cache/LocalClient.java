@@ -1,5 +1,7 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -48,7 +50,7 @@ record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) impl
         });
         for (Object reply : execute(caller, commands)) {
             if (reply instanceof String text && text.startsWith("-")) {
-                throw new Refusal("Failed to write to the cache: " + text.substring(1));
+                throw new Refusal(REFUSED, "Failed to write to the cache: " + text.substring(1));
             }
         }
     }
@@ -58,7 +60,7 @@ record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) impl
         String reply =
                 execute(caller, List.of(List.of("LLEN", word(key)))).getFirst().toString();
         if (!reply.startsWith(":")) {
-            throw new Refusal("Failed to read from the cache: " + reply.substring(1));
+            throw new Refusal(REFUSED, "Failed to read from the cache: " + reply.substring(1));
         }
         return Long.parseLong(reply.substring(1));
     }
@@ -79,13 +81,13 @@ record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) impl
                 .completeOnTimeout("timeout", TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
         if (!error.isEmpty()) {
-            throw new Refusal("A request to the cache failed: " + error);
+            throw new Refusal(REFUSED, "A request to the cache failed: " + error);
         }
         try {
             InputStream replies = new ByteArrayInputStream(batch.received.toByteArray());
             return commands.stream().map(_ -> RespClient.read(replies)).toList();
-        } catch (UncheckedIOException _) {
-            throw new Refusal("A request to the cache failed: the session was closed");
+        } catch (UncheckedIOException e) {
+            throw new Refusal(REFUSED, "A request to the cache failed: the session was closed", e);
         }
     }
 

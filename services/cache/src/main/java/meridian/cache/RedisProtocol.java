@@ -1,5 +1,7 @@
 package meridian.cache;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -71,6 +73,6 @@ final class RedisProtocol implements ClientProtocol {
                 .use(LocalClient.class)
                 .execute(Caller.ANONYMOUS, List.of(List.of("FLUSHALL")))
                 .getFirst();
-        Refusal.unless(reply.equals("+OK"), "Failed to empty the cache: " + reply);
+        Refusal.unless(reply.equals("+OK"), REFUSED, "Failed to empty the cache: " + reply);
     }
 }

@@ -1,5 +1,8 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -113,7 +116,9 @@ final class DeployOperations {
             Predicate<Run> isIt = run -> run.id(job).equals(wanted.run());
             state.changeRuns(existing(writable(request, wanted.name())), job, runs -> {
                 Refusal.unless(
-                        runs.active().stream().anyMatch(isIt), "There is no active run \"" + wanted.run() + "\".");
+                        runs.active().stream().anyMatch(isIt),
+                        NOT_FOUND,
+                        "There is no active run \"" + wanted.run() + "\".");
                 return runs.map(run -> isIt.test(run)
                         ? run.cancelled(parts.node().environment().clock().unixMillis(), "a user has cancelled it")
                         : run);
@@ -178,9 +183,8 @@ final class DeployOperations {
     private static String valid(String application) {
         try {
             return ApplicationFile.NAME.parser().apply(application);
-        } catch (IllegalArgumentException _) {
-            throw new Refusal(
-                    Refusal.Code.INVALID, "The name of an application is " + ApplicationFile.NAME.expects() + ".");
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(INVALID, "The name of an application is " + ApplicationFile.NAME.expects() + ".", e);
         }
     }
 
@@ -208,7 +212,7 @@ final class DeployOperations {
         String of = Objects.requireNonNullElse(tail.of(), "");
         if (!of.isEmpty()) {
             Set<String> known = state.namesWithLogs(application);
-            Refusal.unless(known.contains(of), Spelling.unknown("service or job", of, known));
+            Refusal.unless(known.contains(of), NOT_FOUND, Spelling.unknown("service or job", of, known));
         }
         return parts.targets()
                 .agent()

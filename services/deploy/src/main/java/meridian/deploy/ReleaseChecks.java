@@ -1,5 +1,7 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -126,15 +128,15 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 new ArrayList<>(others.values().stream().flatMap(List::stream).toList());
         for (ServiceRoutes.Route route : own) {
             all.stream().filter(other -> isSame(other, route)).findFirst().ifPresent(other -> {
-                throw new Refusal("the route " + written(route) + " already leads to " + other.service());
+                throw new Refusal(REFUSED, "the route " + written(route) + " already leads to " + other.service());
             });
             all.add(route);
         }
         parts.node()
                 .services()
                 .find(ServiceRoutes.class)
-                .orElseThrow(
-                        () -> new Refusal("a gateway with edge.config takes no routes from applications: use edge.key"))
+                .orElseThrow(() -> new Refusal(
+                        REFUSED, "a gateway with edge.config takes no routes from applications: use edge.key"))
                 .check(all);
     }
 }

@@ -1,5 +1,11 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -176,8 +182,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
 
     private static Refusal busy(String application) {
         return new Refusal(
-                Refusal.Code.BUSY,
-                "Another release of \"" + application + "\" is in progress: try again when it has ended.");
+                BUSY, "Another release of \"" + application + "\" is in progress: try again when it has ended.");
     }
 
     private ProcessSpec.Origin pinned(
@@ -193,11 +198,11 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                     .map(Map.Entry::getKey)
                     .min(Comparator.comparing(
                             each -> !each.equals(parts.node().cluster().self().node())))
-                    .orElseThrow(() -> new Refusal("No node has a container runtime."));
+                    .orElseThrow(() -> new Refusal(REFUSED, "No node has a container runtime."));
             try {
                 return pin.call(node, image, PIN_TIMEOUT).join();
             } catch (CompletionException e) {
-                throw new Refusal("Failed to resolve the image on " + node + ": " + Tasks.messageOf(e));
+                throw new Refusal(REFUSED, "Failed to resolve the image on " + node + ": " + Tasks.messageOf(e), e);
             }
         });
         return new ProcessSpec.Origin(origin.application(), origin.release(), null, reference, origin.secrets());
@@ -206,9 +211,9 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     private String pinHere(String image) {
         try {
             return agent.containers().pin(image);
-        } catch (InterruptedException _) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal("the node is stopping");
+            throw new Refusal(UNAVAILABLE, "the node is stopping", e);
         }
     }
 
@@ -228,7 +233,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
             }
             return false;
         });
-        Refusal.unless(hasEnded, "The release continues: see `meridian app releases " + application + "`.");
+        Refusal.unless(hasEnded, REFUSED, "The release continues: see `meridian app releases " + application + "`.");
         return Objects.requireNonNull(seen.get());
     }
 
@@ -240,11 +245,12 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     private String awaitEnd(String application, int number, Consumer<String> progress) {
         Refusal.unless(
                 Poll.until(STOP_TIMEOUT, () -> parts.deployment(application).newest() >= number),
+                UNKNOWN_OUTCOME,
                 "This node has not seen its own release.");
         var _ = await(application, number, progress);
         Release release = state.release(application, number);
         String result = StatusReader.outcomeOf(application, release);
-        Refusal.unless(release.state() == Release.State.SUCCEEDED, result);
+        Refusal.unless(release.state() == Release.State.SUCCEEDED, REFUSED, result);
         return release.programs().hasNone() ? "" : statuses.result(application, result);
     }
 
@@ -280,6 +286,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                         to == null ? !each.programs().hasNone() && !isSameCode(each, current) : each.number() == to)
                 .findFirst()
                 .orElseThrow(() -> new Refusal(
+                        REFUSED,
                         to == null
                                 ? "No earlier release has other services or jobs."
                                 : "There is no successful release " + to + "."));
@@ -304,9 +311,11 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         Deployment seen = requireIdle(application);
         Release current = state.release(application, seen.current());
         Set<String> services = current.programs().services().keySet();
-        Refusal.unless(!current.programs().hasNone(), "Application \"" + application + "\" has no services.");
+        Refusal.unless(
+                !current.programs().hasNone(), NOT_FOUND, "Application \"" + application + "\" has no services.");
         Refusal.unless(
                 service == null || services.contains(service),
+                NOT_FOUND,
                 Spelling.unknown("service", String.valueOf(service), services));
         Reason reason = new Reason(
                 request.owner(), service == null ? "restart" : "restart of " + service, List.of(), current.sections());
@@ -369,6 +378,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                                 .callAll(application, RPC_TIMEOUT)
                                 .join()
                                 .containsValue(true)),
+                REFUSED,
                 "Its processes have not stopped.");
         parts.builds().deleteAll(application);
         parts.secrets().deleteAll(application);

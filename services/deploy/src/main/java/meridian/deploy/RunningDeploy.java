@@ -1,5 +1,7 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,7 +225,8 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     /** A release from before the residency may name this region. */
     private void requireAllowedHere(ProcessSpec.Origin origin) {
-        Refusal.unless(isAllowedHere(origin.application()), "this region is not in the application's residency");
+        Refusal.unless(
+                isAllowedHere(origin.application()), REFUSED, "this region is not in the application's residency");
     }
 
     private Stream<String> applicationsWithProcesses() {
@@ -284,7 +287,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                     : cache.fetch(build.get()).get();
         } catch (ExecutionException e) {
             Refusal.Code code = e.getCause() instanceof Refusal refusal ? refusal.code() : Refusal.Code.UNAVAILABLE;
-            throw new Refusal(code, "failed to fetch its build: " + Tasks.messageOf(e));
+            throw new Refusal(code, "failed to fetch its build: " + Tasks.messageOf(e), e);
         }
     }
 

@@ -1,5 +1,8 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -42,8 +45,8 @@ record SecretValues(NodeContext node) {
         }
         Buckets buckets = node.services()
                 .find(Buckets.class)
-                .orElseThrow(() ->
-                        new Refusal("Secrets with a residency need object storage on this node: see files.startup."));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED, "Secrets with a residency need object storage on this node: see files.startup."));
         buckets.create(Buckets.SYSTEM);
         buckets.put(
                 Buckets.SYSTEM, key(application, name, version), new ByteArrayInputStream(encrypted), encrypted.length);
@@ -61,7 +64,7 @@ record SecretValues(NodeContext node) {
             return objects.find(Buckets.SYSTEM, key(application, name, version.number()))
                     .map(object -> object.content().read(0, (int) object.size()));
         } catch (UncheckedIOException e) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "failed to read secret " + name + ": " + e.getMessage());
+            throw new Refusal(UNAVAILABLE, "failed to read secret " + name + ": " + e.getMessage(), e);
         }
     }
 

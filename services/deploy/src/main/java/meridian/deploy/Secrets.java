@@ -1,5 +1,7 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,8 +96,10 @@ final class Secrets {
         Map<String, Long> versions = new TreeMap<>(origin.secrets());
         versions.replaceAll((name, _) -> row(origin.application(), name)
                 .get()
-                .orElseThrow(() -> new Refusal("secret " + name + " is not set: run `meridian secret set " + name
-                        + " --app " + origin.application() + "`, or for dev export it"))
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "secret " + name + " is not set: run `meridian secret set " + name + " --app "
+                                + origin.application() + "`, or for dev export it"))
                 .versions
                 .getLast()
                 .number);
@@ -109,12 +113,14 @@ final class Secrets {
                     .flatMap(secret -> secret.versions.stream())
                     .filter(each -> each.number == number)
                     .findFirst()
-                    .orElseThrow(() -> new Refusal("its version of secret " + name + " has been deleted"));
+                    .orElseThrow(() -> new Refusal(REFUSED, "its version of secret " + name + " has been deleted"));
             values.put(
                     name,
                     decrypt(origin.application(), name, version)
-                            .orElseThrow(() -> new Refusal("this node lacks the key of secret " + name
-                                    + ": add it to deploy.secrets-key, or set the secret again")));
+                            .orElseThrow(() -> new Refusal(
+                                    REFUSED,
+                                    "this node lacks the key of secret " + name
+                                            + ": add it to deploy.secrets-key, or set the secret again")));
         });
         return values;
     }
@@ -130,7 +136,7 @@ final class Secrets {
 
     /** Returns whether a service or a job uses the secret, and so gets a new release. */
     boolean set(String application, String name, String value, String author) {
-        Refusal.unless(!keys.isEmpty(), "The nodes have no key to encrypt secrets: set deploy.secrets-key.");
+        Refusal.unless(!keys.isEmpty(), REFUSED, "The nodes have no key to encrypt secrets: set deploy.secrets-key.");
         Declaration.require(
                 Bytes.utf8(value).length() <= DeployApi.SECRET_BYTES_MAX,
                 "A secret has at most " + DeployApi.SECRET_BYTES_MAX + " bytes.");
@@ -145,6 +151,7 @@ final class Secrets {
                             || txn.scan(KeyRange.prefix(Bytes.utf8(PREFIX + application + "/")), PER_APPLICATION_MAX)
                                             .size()
                                     < PER_APPLICATION_MAX,
+                    REFUSED,
                     "An application has at most " + PER_APPLICATION_MAX + " secrets.");
             boolean isSame = !versions.isEmpty()
                     && versions.getLast().keyId.equals(key.keyId())
@@ -195,6 +202,7 @@ final class Secrets {
             state.deployment(application).get(txn).ifPresent(deployment -> state.put(txn, application, deployment));
             Refusal.unless(
                     usedVersions(application, name).isEmpty(),
+                    REFUSED,
                     "Secret \"" + name + "\" is in use: apply a file without it first.");
             row(application, name).delete(txn);
         });

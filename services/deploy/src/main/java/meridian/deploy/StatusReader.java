@@ -1,5 +1,7 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,6 +69,7 @@ public final class StatusReader {
                     .forEach((service, regions) -> regions.values()
                             .forEach(pool -> Refusal.unless(
                                     pool.condition().state() != Condition.State.CRASH_LOOP,
+                                    REFUSED,
                                     "The file changes nothing, but " + service + " keeps failing: "
                                             + pool.condition().reason())));
         }

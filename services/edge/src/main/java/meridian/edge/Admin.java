@@ -1,5 +1,8 @@
 package meridian.edge;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.UNAUTHENTICATED;
+
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
@@ -10,8 +13,8 @@ import java.util.function.Predicate;
 import meridian.access.Access;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.command.ApiError;
 import meridian.component.AccessControl;
-import meridian.component.HttpException;
 import meridian.edge.socket.Loops;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
@@ -72,10 +75,9 @@ final class Admin implements AutoCloseable {
             return cluster.flatMap(users -> request.token().flatMap(users::userOf))
                     .map(user -> allowed.test(user)
                             ? page.respond(request)
-                            : new HttpException(AdminResponse.FORBIDDEN, "This requires the root role.").response())
-                    .orElseGet(() -> new HttpException(
-                                    AdminResponse.UNAUTHORIZED, "Send a token in the header Authorization.")
-                            .response());
+                            : new ApiError(PERMISSION_DENIED, "This requires the root role.").response())
+                    .orElseGet(() ->
+                            new ApiError(UNAUTHENTICATED, "Send a token in the header Authorization.").response());
         };
     }
 

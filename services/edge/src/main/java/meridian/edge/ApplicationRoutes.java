@@ -1,5 +1,7 @@
 package meridian.edge;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +70,7 @@ final class ApplicationRoutes {
     void check(String base, String key, String text) {
         Map<String, String> all = new TreeMap<>(all());
         all.put(key, text);
-        Refusal.unless(!merge(base, all).listeners().isEmpty(), "the gateway has no listener");
+        Refusal.unless(!merge(base, all).listeners().isEmpty(), REFUSED, "the gateway has no listener");
     }
 
     /** @param base the configuration that the fragments are added to */

@@ -1,5 +1,8 @@
 package meridian.edge;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +14,7 @@ import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
 import meridian.command.ApiCall;
-import meridian.component.HttpException;
+import meridian.command.ApiError;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.cache.Purge;
 import meridian.edge.cache.StoredObject;
@@ -166,13 +169,11 @@ public final class CacheOperations {
         try {
             return AdminResponse.json(AdminResponse.OK, Json.tree(operation.run()));
         } catch (IOException _) {
-            return new HttpException(
-                            AdminResponse.BAD_REQUEST, "The body is not JSON with the arrays urls, prefixes or tags.")
-                    .response();
+            return new ApiError(INVALID, "The body is not JSON with the arrays urls, prefixes or tags.").response();
         } catch (IllegalArgumentException e) {
-            return new HttpException(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage())).response();
+            return new ApiError(INVALID, String.valueOf(e.getMessage())).response();
         } catch (Refusal e) {
-            return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage())).response();
+            return new ApiError(UNAVAILABLE, String.valueOf(e.getMessage())).response();
         }
     }
 }

@@ -1,5 +1,8 @@
 package meridian.edge;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -20,7 +23,6 @@ import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.GatewayLoad;
-import meridian.component.HttpException;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
@@ -120,7 +122,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         try {
             if (config.file.isPresent()) {
                 routes.register(() -> {
-                    throw new Refusal("a gateway with edge.config takes no routes from applications: use edge.key");
+                    throw new Refusal(
+                            REFUSED, "a gateway with edge.config takes no routes from applications: use edge.key");
                 });
                 GatewayFile followed = GatewayFile.follow(config.file.get(), context);
                 return new Running(host, () -> describe(followed.gateway()), pages(node, host, cache), followed::close);
@@ -130,7 +133,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
             node.services().offer(ServiceRoutes.class, new RoutesOfServices(routes, stored, config.defaultListener));
             return new Running(host, stored::status, pages(node, host, cache), stored::close);
         } catch (IllegalArgumentException | UncheckedIOException e) {
-            throw new Refusal("edge.config: " + e.getMessage());
+            throw new Refusal(REFUSED, "edge.config: " + e.getMessage(), e);
         }
     }
 
@@ -218,7 +221,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         AdminAuth guard = new AdminAuth(node);
         Supplier<GatewayControl> control = () -> host.gateway()
                 .map(Gateway::control)
-                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "No gateway runs here yet."));
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "No gateway runs here yet."));
         Map<String, AdminHandler> pages = new HashMap<>(Map.of(
                 "GET /status",
                 guard.forUsers(

@@ -1,5 +1,8 @@
 package meridian.etcd;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +59,7 @@ final class EtcdProtocol implements ClientProtocol {
         for (String pair : options.apply(KEY)) {
             String[] parts = pair.split("=", 2);
             if (parts.length < 2 || parts[0].isEmpty()) {
-                throw new Refusal("--key " + pair + " is not KEY=VALUE.");
+                throw new Refusal(INVALID, "--key " + pair + " is not KEY=VALUE.");
             }
             Bytes key = Bytes.utf8(parts[0]);
             Comparison isAbsent = new Comparison(
@@ -65,7 +68,7 @@ final class EtcdProtocol implements ClientProtocol {
                     new Transaction(List.of(isAbsent), List.of(Operation.Put.of(key, Bytes.utf8(parts[1]))), List.of());
             Reply<?> reply = node.store().transact(put).join();
             if (!(reply instanceof Reply.Done<?>)) {
-                throw new Refusal("Failed to create key " + parts[0] + ": " + reply);
+                throw new Refusal(REFUSED, "Failed to create key " + parts[0] + ": " + reply);
             }
         }
     }
@@ -77,7 +80,8 @@ final class EtcdProtocol implements ClientProtocol {
             spaces.find(name).ifPresent(store -> {
                 Reply<?> reply = store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false)))
                         .join();
-                Refusal.unless(reply instanceof Reply.Done<?>, "Failed to delete the keys of " + name + ": " + reply);
+                Refusal.unless(
+                        reply instanceof Reply.Done<?>, REFUSED, "Failed to delete the keys of " + name + ": " + reply);
             });
         }
     }

@@ -38,7 +38,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.store.Accounts;
 import meridian.store.Operation;
 import meridian.store.Reply;
@@ -269,7 +269,7 @@ class NoPermissionNoEffectTest {
         Accounts anna =
                 fixture.store().as(new Caller.Certified(AccessContract.USER)).accounts();
         trail.clear();
-        ApiToken.Issued created = HttpException.unless(
+        ApiToken.Issued created = StoreReplies.await(
                         anna.createToken(AccessContract.USER, "ci", Duration.ofMinutes(10)))
                 .value();
         Channel program = with(created.secret());
@@ -282,7 +282,7 @@ class NoPermissionNoEffectTest {
                 StatusRuntimeException.class,
                 () -> KVGrpc.newBlockingStub(program).range(Messages.get(AccessContract.KEY)));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-        HttpException.unless(
+        StoreReplies.await(
                 anna.change(new AccessChange.RevokeToken(created.token().id())));
         error = catchThrowableOfType(
                 StatusRuntimeException.class,

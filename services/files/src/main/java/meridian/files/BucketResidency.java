@@ -1,5 +1,7 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +10,8 @@ import java.util.stream.Stream;
 import meridian.base.Poll;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResidencyTable;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.component.Topics;
 import meridian.component.api.DataFlow;
 import meridian.files.chunk.BlobOwner;
@@ -60,7 +62,7 @@ record BucketResidency(NodeContext node, ObjectStore objects, Volumes volumes) {
     }
 
     private void restrict(String bucket) {
-        HttpException.unless(spaces().restrict(MetadataSpace.NAME, wanted(bucket)));
+        StoreReplies.await(spaces().restrict(MetadataSpace.NAME, wanted(bucket)));
     }
 
     private Optional<String> pending(String bucket) {
@@ -75,8 +77,7 @@ record BucketResidency(NodeContext node, ObjectStore objects, Volumes volumes) {
             restrict(bucket);
             Poll.until(PLACEMENT_TIMEOUT, () -> pending(bucket).isEmpty());
             pending(bucket).ifPresent(reason -> {
-                throw new Refusal(
-                        Refusal.Code.UNAVAILABLE, "The bucket's shard is not in its regions yet: " + reason + ".");
+                throw new Refusal(UNAVAILABLE, "The bucket's shard is not in its regions yet: " + reason + ".");
             });
         }
     }

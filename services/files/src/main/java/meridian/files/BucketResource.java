@@ -1,5 +1,8 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +39,12 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResiden
     /** Runs work on the newest metadata, and converts S3's errors. */
     private <T> T request(Supplier<T> work) {
         try {
-            Refusal.unless(!node.restore().isPending(BucketSource.KIND), PendingRestore.MESSAGE);
+            Refusal.unless(!node.restore().isPending(BucketSource.KIND), REFUSED, PendingRestore.MESSAGE);
             metadata.open();
             objects.meta().catchUp();
             return work.get();
         } catch (S3Error.Raised e) {
-            throw new Refusal(String.valueOf(e.getMessage()));
+            throw new Refusal(REFUSED, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -133,6 +136,7 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResiden
         Refusal.unless(
                 !change.residency().restricts()
                         || kind().nameProblem(change.name()).isEmpty(),
+                INVALID,
                 "This bucket belongs to the nodes.");
         // This starts the component.
         request(() -> true);
@@ -177,7 +181,7 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResiden
 
     @Override
     public void delete(Request request, String name) {
-        Refusal.unless(kind().nameProblem(name).isEmpty(), "This bucket belongs to the nodes.");
+        Refusal.unless(kind().nameProblem(name).isEmpty(), INVALID, "This bucket belongs to the nodes.");
         empty(name);
         request(() -> {
             objects.buckets().delete(name);

@@ -1,5 +1,7 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -59,7 +61,7 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
         } catch (BucketExport.MissingBody e) {
             boolean isRestricted =
                     node.residencies().of(BlobOwner.BUCKETS + bucket.name()).restricts();
-            throw new Refusal(isRestricted ? Tasks.messageOf(e) : "The body of " + e.name() + " is missing.");
+            throw new Refusal(REFUSED, isRestricted ? Tasks.messageOf(e) : "The body of " + e.name() + " is missing.");
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,9 +24,9 @@ import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.SingleSignOn;
+import meridian.component.StoreReplies;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
@@ -43,6 +45,7 @@ import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
 import meridian.server.PortConfig;
+import meridian.server.Refusal;
 import meridian.server.streaming.Buffers;
 
 /** Console endpoints, run with the user's permissions. */
@@ -87,14 +90,14 @@ record FilesPages(
                                 question,
                                 caller));
             } catch (S3Error.Raised e) {
-                throw new HttpException(e.error().status(), String.valueOf(e.getMessage()));
+                throw new Refusal(Refusal.Code.of(e.error().status()), String.valueOf(e.getMessage()), e);
             }
         });
     }
 
     private ObjectName servable(ObjectName name) {
         node.residencies().strictRefusal(BlobOwner.resourceOf(name)).ifPresent(reason -> {
-            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+            throw new Refusal(PERMISSION_DENIED, reason);
         });
         return name;
     }
@@ -181,7 +184,7 @@ record FilesPages(
         String title = "link to a file";
         return SingleSignOn.ofSession(node, caller)
                 .map(service -> service.createToken(caller, title, LINK))
-                .orElseGet(() -> HttpException.unless(
+                .orElseGet(() -> StoreReplies.await(
                                 node.store().as(caller).accounts().createToken(Caller.nameOf(caller), title, LINK))
                         .value());
     }

@@ -1,5 +1,7 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -107,7 +109,7 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
             objects.meta().catchUp();
             return request.run();
         } catch (S3Error.Raised | IOException e) {
-            throw new Refusal("Failed to " + action + ": " + e.getMessage());
+            throw new Refusal(REFUSED, "Failed to " + action + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package meridian.files;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -181,7 +183,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private static String masterKey(byte[] file) {
         String key = Bytes.wrap(file).toUtf8().strip();
         if (key.length() < 32) {
-            throw new Refusal("files.master-key needs 32 or more characters, as from `openssl rand -hex 32`.");
+            throw new Refusal(REFUSED, "files.master-key needs 32 or more characters, as from `openssl rand -hex 32`.");
         }
         return key;
     }

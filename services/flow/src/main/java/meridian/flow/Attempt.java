@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +141,7 @@ final class Attempt {
         Permissions.denial(owner, pipeline, deployed.version().cluster())
                 .or(resources.node().diskAlarm()::refusal)
                 .ifPresent(reason -> {
-                    throw new Refusal(reason);
+                    throw new Refusal(REFUSED, reason);
                 });
     }
 
@@ -164,7 +166,7 @@ final class Attempt {
      */
     void requireResources(Map<String, String> topicIds, Map<String, String> missing) {
         missing.forEach((path, error) -> {
-            throw new Refusal(path + ": " + error + ".");
+            throw new Refusal(REFUSED, path + ": " + error + ".");
         });
         Stream.concat(Resources.stagingTopics(pipeline, names).keySet().stream(), sourceTopics().values().stream())
                 .distinct()

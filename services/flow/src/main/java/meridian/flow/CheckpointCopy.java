@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -67,15 +69,16 @@ final class CheckpointCopy {
         FlowState.Fence fence = state.fence(name())
                 .get()
                 .filter(each -> each.generation() == deployed.deployment().generation())
-                .orElseThrow(() -> new Refusal("It has not started yet."));
+                .orElseThrow(() -> new Refusal(REFUSED, "It has not started yet."));
         WorkerApi.Checkpoint checkpoint =
-                state.checkpoint(name()).get().orElseThrow(() -> new Refusal("It has no checkpoint yet."));
+                state.checkpoint(name()).get().orElseThrow(() -> new Refusal(REFUSED, "It has no checkpoint yet."));
         long age = resources.node().environment().clock().unixMillis() - checkpoint.openSinceMillis();
         Refusal.unless(
                 !resources.config().mayHaveTimedOut(age)
                         && state.settled(deployed)
                                 .filter(end -> end.state() == PipelineState.FAILED)
                                 .isEmpty(),
+                REFUSED,
                 "It cannot continue at its checkpoint.");
         Names names = new Names(name(), fence.epoch());
         Map<String, String> marks = new TreeMap<>(state.marks(name()));
@@ -109,6 +112,7 @@ final class CheckpointCopy {
             // An external Flink cluster deletes a checkpoint just before the node learns of the next one.
             Refusal.unless(
                     Poll.until(TIMEOUT, () -> !isNewest(checkpoint)),
+                    REFUSED,
                     "Its checkpoint cannot be read: " + Failures.message(e));
         }
     }
@@ -144,7 +148,7 @@ final class CheckpointCopy {
         WriteStamp limit = new WriteStamp(state.writerOf(deployed.deployment()), 0, 0);
         Map<Integer, Topics.Range> remaining = resources.topics().ranges(topic, 0);
         for (int pages = 0; !remaining.isEmpty(); pages++) {
-            Refusal.unless(pages < PAGES_MAX, "Topic " + topic + " cannot be read.");
+            Refusal.unless(pages < PAGES_MAX, REFUSED, "Topic " + topic + " cannot be read.");
             Topics.Page page = resources.topics().read(new Topics.Read(topic, remaining, "", MESSAGE_BYTES_MAX));
             for (Topics.Message message : page.messages()) {
                 marks.put(Names.restoredPosition(stagingTopic) + message.key(), String.valueOf(message.value()));
@@ -165,7 +169,7 @@ final class CheckpointCopy {
         Set<String> keys = new LinkedHashSet<>(resources.buckets().list(Buckets.SYSTEM, folder, "", FILES_MAX));
         // Flink deletes the metadata first. If that is still there, the listing was complete.
         keys.addAll(sharedFiles(attempt, object(folder + "_metadata")));
-        Refusal.unless(keys.size() < FILES_MAX, "Its checkpoint has too many files.");
+        Refusal.unless(keys.size() < FILES_MAX, REFUSED, "Its checkpoint has too many files.");
         return keys.stream()
                 .map(key -> new SavedPipeline.File(key, object(key).size()))
                 .toList();
@@ -177,7 +181,7 @@ final class CheckpointCopy {
      */
     private List<String> sharedFiles(String attempt, ObjectSource.StoredObject metadata) {
         Set<String> existing = Set.copyOf(resources.buckets().list(Buckets.SYSTEM, attempt + SHARED, "", FILES_MAX));
-        Refusal.unless(existing.size() < FILES_MAX, "Its checkpoint has too many files.");
+        Refusal.unless(existing.size() < FILES_MAX, REFUSED, "Its checkpoint has too many files.");
         // The pieces overlap, so that each path is whole in one of them.
         return LongStream.iterate(0, offset -> offset < metadata.size(), offset -> offset + RECORD_BYTES - 100)
                 .mapToObj(offset ->
@@ -227,6 +231,7 @@ final class CheckpointCopy {
                     // Keys are copied before topics, so a row that is delivered in between would be in neither copy.
                     Refusal.unless(
                             resources.isDelivered(name(), topic, copy.ends.getOrDefault(topic, Map.of())),
+                            REFUSED,
                             "Sink " + sink + " is behind.");
                 }
             });
@@ -252,11 +257,12 @@ final class CheckpointCopy {
                 .isPresent();
         Refusal.unless(
                 !resources.buckets().hasUpload(bucketAndPrefix[0], bucketAndPrefix[1], inCheckpoint),
+                REFUSED,
                 "Its files in " + folder + " are not committed.");
     }
 
     /** The backup of a topic ends at its oldest open transaction. */
     private void requireStable(String topic, Map<Integer, Long> ends) {
-        Refusal.unless(resources.isStable(topic, ends), "Topic " + topic + " has an open transaction.");
+        Refusal.unless(resources.isStable(topic, ends), REFUSED, "Topic " + topic + " has an open transaction.");
     }
 }

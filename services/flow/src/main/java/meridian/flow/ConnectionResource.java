@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +77,7 @@ record ConnectionResource(FlowState state) implements Resource<ConnectionKind.Sp
                 .map(FlowState.Deployed::name)
                 .toList();
         if (!users.isEmpty()) {
-            throw new Refusal("Connection \"" + name + "\" is used by " + Formats.list(users) + ".");
+            throw new Refusal(REFUSED, "Connection \"" + name + "\" is used by " + Formats.list(users) + ".");
         }
         state.update(state.connection(name)::delete);
     }

@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.regex.Pattern;
 import meridian.access.Caller;
 import meridian.cluster.JsonRow;
@@ -52,12 +55,14 @@ record ConnectorCalls(Resources resources, Pipeline pipeline, FlowState.Fence fe
                 Resources.stagingTopics(pipeline, new Names(pipeline.name(), fence.epoch())).keySet().stream()
                                 .anyMatch(topic -> mark.matches(Pattern.quote(topic) + "/\\d{1,3}"))
                         && request.to().matches("\\d{1,18} \\d{1,18}"),
+                INVALID,
                 "That is not the position of a sink.");
         JsonRow<String> row = resources.state().mark(pipeline.name(), mark);
         resources.state().fenced(fence, txn -> {
             String current = row.get(txn).orElse(WorkerApi.Position.START);
             if (!current.equals(request.to())) {
-                Refusal.unless(current.equals(request.from().value()), "These rows have been delivered already.");
+                Refusal.unless(
+                        current.equals(request.from().value()), REFUSED, "These rows have been delivered already.");
                 row.put(txn, request.to());
             }
         });

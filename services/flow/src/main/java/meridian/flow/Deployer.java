@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,7 @@ final class Deployer {
         Optional<FlowState.Deployed> before = state.find(pipeline.name());
         Refusal.unless(
                 !apply || request.replay() || !isPackaged(before),
+                REFUSED,
                 "Pipeline \"" + pipeline.name()
                         + "\" is packaged, and its state is in Flink. Add --replay to run it here without that state.");
 
@@ -66,12 +70,14 @@ final class Deployer {
                 .map(each -> each.version().plan());
         // A deployment script must not start the pipelines of a trial restore.
         before.filter(_ -> !request.replay()).flatMap(state::restoreAdvice).ifPresent(advice -> {
-            throw new Refusal("Pipeline \"" + pipeline.name() + "\" waits for a decision. " + advice);
+            throw new Refusal(REFUSED, "Pipeline \"" + pipeline.name() + "\" waits for a decision. " + advice);
         });
         List<String> lost = kept.map(old -> old.stateNotIn(plan)).orElse(List.of());
         if (apply && !lost.isEmpty() && !request.discardState()) {
-            throw new Refusal("This change would lose state:\n  " + String.join("\n  ", lost)
-                    + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
+            throw new Refusal(
+                    REFUSED,
+                    "This change would lose state:\n  " + String.join("\n  ", lost)
+                            + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
         }
         if (apply) {
             resources.flows().admit(pipeline, request.cluster(), true);
@@ -95,6 +101,7 @@ final class Deployer {
         Optional<FlowState.Deployed> before = state.find(pipeline.name());
         Refusal.unless(
                 isPackaged(before) || before.stream().allMatch(state::isStopped),
+                REFUSED,
                 "Pipeline \"" + pipeline.name() + "\" has state here, which a jar cannot take over. Stop it first.");
         before.filter(_ -> isPackaged(before)).ifPresent(old -> JobPackage.requireCompatible(old.pipeline(), pipeline));
         Version version = plan(pipeline, new FlowApi.Deploy(request.text(), "", false, false), owner);
@@ -204,7 +211,7 @@ final class Deployer {
             Version version,
             UnaryOperator<Deployment> change) {
         if (deployed.isEmpty() && state.all().size() >= FlowApi.PIPELINES_MAX) {
-            throw new Refusal("A cluster has at most " + FlowApi.PIPELINES_MAX + " pipelines.");
+            throw new Refusal(REFUSED, "A cluster has at most " + FlowApi.PIPELINES_MAX + " pipelines.");
         }
         resources.createPermanentTopics(pipeline, topics);
         String name = pipeline.name();
@@ -227,9 +234,11 @@ final class Deployer {
         Map<String, List<String>> samples = new HashMap<>(request.samples());
         for (String name : samples.keySet()) {
             if (!pipeline.sources().containsKey(name)) {
-                throw new Refusal("--sample: "
-                        + PipelineFile.unknown(
-                                "source", name, pipeline.sources().keySet()));
+                throw new Refusal(
+                        INVALID,
+                        "--sample: "
+                                + PipelineFile.unknown(
+                                        "source", name, pipeline.sources().keySet()));
             }
         }
         pipeline.sources().forEach((name, source) -> {
@@ -273,7 +282,8 @@ final class Deployer {
         if (!broker.listen().isLoopback()
                 && broker.tls().isPresent()
                 && !node.access().state().enabled()) {
-            throw new Refusal("Workers log in to the brokers of other machines, which requires `meridian access on`.");
+            throw new Refusal(
+                    REFUSED, "Workers log in to the brokers of other machines, which requires `meridian access on`.");
         }
         resources.buckets();
         Set<String> topics = resources.awaitTopics(pipeline, pending);

@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -10,7 +13,6 @@ import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
 import meridian.cluster.ResidencyTable;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.component.api.Change;
@@ -122,7 +124,9 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
     public void check(Request request, Change<EmbeddedFile> change) {
         List<String> lost = deploy(request, change, change.declared(), false).lost();
         Refusal.unless(
-                lost.isEmpty(), "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
+                lost.isEmpty(),
+                REFUSED,
+                "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
     }
 
     @Override
@@ -145,7 +149,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         String cluster =
                 change.current().isEmpty() ? "" : status(request, change.name()).cluster();
         PipelineFile file = file(request, text, cluster);
-        return HttpException.unlessStopping(() ->
+        return Refusal.unlessStopping(() ->
                 deployer.deploy(file, new FlowApi.Deploy(text, cluster, false, false), request.owner(), pending, runs));
     }
 
@@ -162,7 +166,8 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
 
     private static Deployment unlessStopped(Deployment deployment) {
         if (deployment.goal() == Deployment.Goal.STOPPED) {
-            throw new Refusal("The pipeline is stopped, and has no state. Start it again with `meridian flow replay`.");
+            throw new Refusal(
+                    REFUSED, "The pipeline is stopped, and has no state. Start it again with `meridian flow replay`.");
         }
         return unlessPackaged(deployment);
     }
@@ -170,13 +175,14 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
     private static Deployment unlessPackaged(Deployment deployment) {
         Refusal.unless(
                 deployment.goal() != Deployment.Goal.PACKAGED,
+                REFUSED,
                 "The pipeline is packaged, so manage its job in Flink, or move it here with `meridian flow run --replay`.");
         return deployment;
     }
 
     private boolean change(Request request, String name, UnaryOperator<Deployment> change) {
         Deployment before = pipeline(request, name, Action.ADMIN).deployment();
-        Refusal.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
+        Refusal.unless(!node.restore().isPending(), REFUSED, PendingRestore.MESSAGE);
         state.update(txn -> state.replace(txn, Optional.of(before), change.apply(before)));
         return true;
     }
@@ -187,6 +193,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
             change(request, name, each -> each.with(Deployment.Goal.STOPPED));
             Refusal.unless(
                     Poll.until(STOP_TIMEOUT, () -> state.isStopped(pipeline(request, name, Action.ADMIN))),
+                    BUSY,
                     "The pipeline has not stopped yet: try again.");
         }
         FlowState.Deployed pipeline = pipeline(request, name, Action.ADMIN);
@@ -198,7 +205,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         new StoredErrors(node, name).deleteAll();
         state.update(txn -> {
             if (!state.deployment(name).get(txn).equals(Optional.of(pipeline.deployment()))) {
-                throw new Refusal("The pipeline was started again meanwhile.");
+                throw new Refusal(REFUSED, "The pipeline was started again meanwhile.");
             }
             state.delete(txn, name);
         });

@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -239,6 +242,7 @@ final class FlowState {
         Refusal.unless(
                 commanded(deployed.name()).get().isPresent()
                         || checkpoint(deployed.name()).get().isPresent(),
+                REFUSED,
                 RestoreAdvice.withoutState(deployed.pipeline));
     }
 
@@ -259,7 +263,7 @@ final class FlowState {
         Fence begun = state.transact(txn -> {
             if (!deployment(name).get(txn).equals(Optional.of(deployment))
                     || !host(name).get(txn).equals(Optional.of(self.name()))) {
-                throw new Refusal("The pipeline was changed or moved.");
+                throw new Refusal(REFUSED, "The pipeline was changed or moved.");
             }
             long attempt = attempts.get(txn).orElse(0L) + 1;
             Optional<Fence> continued = fence(name)
@@ -287,7 +291,7 @@ final class FlowState {
     void fenced(Fence fence, Consumer<Table.Txn> work) {
         state.update(txn -> {
             if (!fence(fence.pipeline).get(txn).equals(Optional.of(fence))) {
-                throw new Refusal("Attempt " + fence.attempt + " was replaced by a newer one.");
+                throw new Refusal(REFUSED, "Attempt " + fence.attempt + " was replaced by a newer one.");
             }
             work.accept(txn);
         });
@@ -304,7 +308,7 @@ final class FlowState {
     /** Replaces a deployment, unless it has changed meanwhile. */
     void replace(Table.Txn txn, Optional<Deployment> expected, Deployment next) {
         if (!deployment(next.name()).get(txn).equals(expected)) {
-            throw new Refusal("Pipeline \"" + next.name() + "\" was changed meanwhile; try again.");
+            throw new Refusal(BUSY, "Pipeline \"" + next.name() + "\" was changed meanwhile; try again.");
         }
         boolean needsState = next.goal() != Deployment.Goal.STOPPED
                 && expected.filter(before -> before.generation() == next.generation())

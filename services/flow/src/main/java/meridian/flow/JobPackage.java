@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Iterator;
 import java.util.stream.LongStream;
 import meridian.component.Buckets;
@@ -22,12 +25,14 @@ record JobPackage(Resources resources, Workers workers, Location target) {
                 !pipeline.isBatch()
                         && pipeline.sources().values().stream()
                                 .noneMatch(source -> source.isBounded() && source.input() instanceof Input.Staged),
+                INVALID,
                 "A jar runs one streaming job, so it cannot be a batch or read a table, keys or an API only once. Use `flow run --cluster`.");
         Refusal.unless(
                 pipeline.sinks().values().stream()
                         .allMatch(sink -> sink.retention().isEmpty()),
+                INVALID,
                 "A jar deletes no files. Replace `retention` by a lifecycle rule of the bucket.");
-        Refusal.unless(url.matches("s3://.+/.+\\.jar"), "Expected an object such as s3://jobs/sales.jar.");
+        Refusal.unless(url.matches("s3://.+/.+\\.jar"), INVALID, "Expected an object such as s3://jobs/sales.jar.");
         Location target = Location.parse(url);
         if (target.bucket().equals(Buckets.SYSTEM) || !resources.buckets().exists(target.bucket())) {
             throw Refusal.notFound("bucket", target.bucket());
@@ -44,6 +49,7 @@ record JobPackage(Resources resources, Workers workers, Location target) {
                                 .keySet()
                                 .containsAll(
                                         Resources.stagingTopics(running, names).keySet()),
+                REFUSED,
                 "The previous jar uses a source, a lookup or a sink that this file lacks. Stop its job, and then run `meridian flow stop "
                         + next.name() + "`.");
     }

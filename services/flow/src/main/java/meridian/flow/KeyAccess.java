@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +14,8 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.CacheClient;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.pipeline.Input;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
@@ -52,7 +54,7 @@ final class KeyAccess {
 
     private Store store(String space, Caller caller) {
         return spaces.find(space)
-                .orElseThrow(() -> new Refusal("Space " + space + " is not open"))
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "Space " + space + " is not open"))
                 .as(caller);
     }
 
@@ -71,7 +73,7 @@ final class KeyAccess {
     WorkerApi.KeyChange lookUp(Input.Keys input, Caller caller, String name) {
         Bytes key = Bytes.utf8(name);
         List<KeyValue> found = name.startsWith(input.prefix())
-                ? HttpException.unless(store(input.space(), caller).read(RangeQuery.of(KeyRange.single(key))))
+                ? StoreReplies.await(store(input.space(), caller).read(RangeQuery.of(KeyRange.single(key))))
                         .value()
                         .keyValues()
                 : List.of();
@@ -136,7 +138,7 @@ final class KeyAccess {
                 if (reply.join() instanceof Reply.Refused<?>(StoreError.TooLarge error)) {
                     return "the row exceeds " + error.max() + " bytes";
                 }
-                HttpException.unless(reply);
+                StoreReplies.await(reply);
             }
         }
         return "";

@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.base.Address;
@@ -61,7 +63,7 @@ record PipelineFlows(NodeContext node, FlowState state) {
                                 Residency.ANYWHERE,
                                 (one, other) -> one.intersect(other)
                                         .orElseThrow(() -> new Refusal(
-                                                "The residencies of its sources have no region in common.")));
+                                                REFUSED, "The residencies of its sources have no region in common.")));
         DataFlow.requireAllowed(of(pipeline, cluster), table.with(id, residency, parts));
         if (stores) {
             node.residencies().set(id, residency, parts, false);
@@ -73,6 +75,7 @@ record PipelineFlows(NodeContext node, FlowState state) {
         sources(pipeline)
                 .forEach(id -> Refusal.unless(
                         node.residencies().allowsHere(id),
+                        REFUSED,
                         id + " must stay in " + node.residencies().of(id).describe() + ": use a node there."));
     }
 

@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -85,9 +88,10 @@ record PipelineSource(Resources resources) implements BackupSource {
         for (int round = 1; !outdated.isEmpty(); round++) {
             for (CheckpointCopy copy : outdated) {
                 try {
-                    Refusal.unless(round <= COPIES_MAX, "Its checkpoint keeps changing.");
+                    Refusal.unless(round <= COPIES_MAX, REFUSED, "Its checkpoint keeps changing.");
                     Refusal.unless(
                             ticker.since(start).compareTo(COPY_TIMEOUT) < 0,
+                            REFUSED,
                             "Copying the checkpoints took too long; see backup.rate.");
                     copy.write(items);
                 } catch (Refusal e) {
@@ -110,6 +114,7 @@ record PipelineSource(Resources resources) implements BackupSource {
     @Override
     public boolean exists(String name) {
         throw new Refusal(
+                INVALID,
                 "The state of a pipeline is restored only with the whole cluster, since its sources and sinks must match it.");
     }
 

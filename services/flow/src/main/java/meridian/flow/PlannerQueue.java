@@ -38,7 +38,7 @@ final class PlannerQueue {
             synchronized (turns) {
                 while (!isDue()) {
                     Duration left = TIMEOUT.minus(Machine.ticker().since(start));
-                    Refusal.unless(left.isPositive(), BUSY);
+                    Refusal.unless(left.isPositive(), Refusal.Code.BUSY, BUSY);
                     TimeUnit.NANOSECONDS.timedWait(turns, left.toNanos());
                 }
             }
@@ -56,13 +56,15 @@ final class PlannerQueue {
     /** @throws Refusal if the user has no place left */
     Turn join(String user, boolean isRoot) {
         synchronized (turns) {
-            Refusal.unless(turns.stream().filter(each -> each.isRoot == isRoot).count() < PLACES, BUSY);
+            Refusal.unless(
+                    turns.stream().filter(each -> each.isRoot == isRoot).count() < PLACES, Refusal.Code.BUSY, BUSY);
             Refusal.unless(
                     isRoot
                             || turns.stream()
                                             .filter(each -> each.user.equals(user))
                                             .count()
                                     < PLACES_PER_USER,
+                    Refusal.Code.BUSY,
                     "You have too many checks of pipelines in progress on this node: wait for some to end.");
             int place = turns.size();
             while (isRoot && place > 1 && !turns.get(place - 1).isRoot) {

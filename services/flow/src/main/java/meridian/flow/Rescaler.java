@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -15,8 +18,10 @@ record Rescaler(FlowState state, Statuses statuses) implements Pipelines {
         FlowApi.Status status = statuses.withoutLastError(deployed).join();
         boolean running = status.state() == PipelineState.RUNNING || status.state() == PipelineState.DEGRADED;
         if (status.batch() || !(running || status.state() == PipelineState.STARTING)) {
-            throw new Refusal("Pipeline \"" + pipeline + "\" is "
-                    + (status.batch() ? "a batch job" : status.state().label()) + ".");
+            throw new Refusal(
+                    REFUSED,
+                    "Pipeline \"" + pipeline + "\" is "
+                            + (status.batch() ? "a batch job" : status.state().label()) + ".");
         }
         return new Pipelines.Utilization(
                 deployed.deployment().revision(),
@@ -43,6 +48,7 @@ record Rescaler(FlowState state, Statuses statuses) implements Pipelines {
     }
 
     private FlowState.Deployed find(String pipeline) {
-        return state.find(pipeline).orElseThrow(() -> new Refusal("There is no pipeline \"" + pipeline + "\"."));
+        return state.find(pipeline)
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "There is no pipeline \"" + pipeline + "\"."));
     }
 }

@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,13 +64,14 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     Topics topics() {
         return node.services()
                 .find(Topics.class)
-                .orElseThrow(() -> new Refusal("Pipelines need Kafka on this node: see kafka.startup."));
+                .orElseThrow(() -> new Refusal(REFUSED, "Pipelines need Kafka on this node: see kafka.startup."));
     }
 
     Buckets buckets() {
         return node.services()
                 .find(Buckets.class)
-                .orElseThrow(() -> new Refusal("Pipelines need object storage on this node: see files.startup."));
+                .orElseThrow(
+                        () -> new Refusal(REFUSED, "Pipelines need object storage on this node: see files.startup."));
     }
 
     /** All topics. Brokers learn of a new topic after its creation was acknowledged, so it waits briefly for those of the pipeline. */
@@ -213,6 +216,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                     ObjectSource.StoredObject object = objects.find(jar.bucket(), jar.path())
                             .filter(each -> each.size() <= JAR_BYTES_MAX)
                             .orElseThrow(() -> new Refusal(
+                                    REFUSED,
                                     jar + " does not exist, or exceeds " + Formats.bytes(JAR_BYTES_MAX) + "."));
                     return object.content().read(0, (int) object.size());
                 })
@@ -244,7 +248,8 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
         return name.isEmpty()
                 ? Map.of()
                 : Optional.ofNullable(config.clusters().get(name))
-                        .orElseThrow(() -> new Refusal("There is no Flink cluster \"" + name + "\" in flow.clusters."));
+                        .orElseThrow(() ->
+                                new Refusal(REFUSED, "There is no Flink cluster \"" + name + "\" in flow.clusters."));
     }
 
     WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login, List<WorkerApi.Node> nodes) {

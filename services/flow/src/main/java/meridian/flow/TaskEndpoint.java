@@ -1,5 +1,7 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -53,7 +55,10 @@ final class TaskEndpoint implements HttpServer.Handler {
         return Tasks.supply(() -> call(holder.get(), request))
                 .whenComplete((_, _) -> pendingBytes.release(cost))
                 .exceptionally(e -> AdminResponse.text(
-                        e.getCause() instanceof Refusal ? AdminResponse.CONFLICT : AdminResponse.UNAVAILABLE,
+                        e.getCause() instanceof Refusal refusal
+                                        && !refusal.code().isTemporary()
+                                ? AdminResponse.CONFLICT
+                                : AdminResponse.UNAVAILABLE,
                         Tasks.messageOf(e)));
     }
 
@@ -63,7 +68,8 @@ final class TaskEndpoint implements HttpServer.Handler {
         FlowState.Fence fence = state.fence(holder.pipeline())
                 .get()
                 .filter(newest -> newest.attempt() == holder.attempt())
-                .orElseThrow(() -> new Refusal("Attempt " + holder.attempt() + " was replaced by a newer one."));
+                .orElseThrow(
+                        () -> new Refusal(REFUSED, "Attempt " + holder.attempt() + " was replaced by a newer one."));
         Handlers handlers = new Handlers(new HashMap<>());
         new ConnectorCalls(
                         resources, state.find(holder.pipeline()).orElseThrow().pipeline(), fence, holder.caller())

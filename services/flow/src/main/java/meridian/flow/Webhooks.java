@@ -1,5 +1,12 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.UNAUTHENTICATED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -23,9 +30,9 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
 import meridian.cluster.SystemState;
+import meridian.command.ApiError;
 import meridian.component.Callers;
 import meridian.component.Formats;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
@@ -46,7 +53,7 @@ final class Webhooks implements HttpServer.Handler {
     private static final int REQUEST_BYTES = 16 << 10;
 
     private static final int CONTENT_TOO_LARGE = 413;
-    private static final int TOO_MANY_REQUESTS = 429;
+
     private static final Duration BACKLOG_AGE_MAX = Duration.ofSeconds(1);
     private static final Pattern PATH = Pattern.compile("/([\\w-]{1,63})/(\\w{1,63})");
 
@@ -68,10 +75,11 @@ final class Webhooks implements HttpServer.Handler {
     public CompletableFuture<AdminResponse> handle(AdminRequest request, Runnable authenticated) {
         Matcher path = PATH.matcher(request.path());
         if (!request.method().equals("POST") || !path.matches()) {
-            return error(AdminResponse.NOT_FOUND, "Expected POST /PIPELINE/SOURCE.");
+            return error(NOT_FOUND, "Expected POST /PIPELINE/SOURCE.");
         }
         if (request.body().length() > BODY_BYTES_MAX) {
-            return error(CONTENT_TOO_LARGE, "The body exceeds " + Formats.bytes(BODY_BYTES_MAX) + ".");
+            ApiError error = new ApiError(INVALID, "The body exceeds " + Formats.bytes(BODY_BYTES_MAX) + ".");
+            return CompletableFuture.completedFuture(AdminResponse.json(CONTENT_TOO_LARGE, Json.tree(error)));
         }
         // Many senders can be given only a URL.
         Optional<String> token =
@@ -95,8 +103,8 @@ final class Webhooks implements HttpServer.Handler {
                                         AuditEntry.Outcome.REFUSED,
                                         "permission denied"));
                         return user.login().isPresent()
-                                ? error(AdminResponse.UNAUTHORIZED, "A valid token is required.")
-                                : error(AdminResponse.FORBIDDEN, "Permission denied.");
+                                ? error(UNAUTHENTICATED, "A valid token is required.")
+                                : error(PERMISSION_DENIED, "Permission denied.");
                     }
                     authenticated.run();
                     return admit(path.group(1), path.group(2), request.body());
@@ -112,9 +120,11 @@ final class Webhooks implements HttpServer.Handler {
         return Tasks.supply(() -> {
             try {
                 return append(pipeline, source, body);
-            } catch (HttpException e) {
-                return e.response();
-            } catch (Refusal | SystemState.Unavailable e) {
+            } catch (Refusal e) {
+                return e.code().isTemporary()
+                        ? unavailable(e.getMessage())
+                        : ApiError.of(e).response();
+            } catch (SystemState.Unavailable e) {
                 return unavailable(String.valueOf(e.getMessage()));
             } finally {
                 pendingBytes.release(cost);
@@ -123,29 +133,33 @@ final class Webhooks implements HttpServer.Handler {
     }
 
     private static AdminResponse unavailable(String message) {
-        return new HttpException(AdminResponse.UNAVAILABLE, message).response().with("retry-after", "1");
+        return new ApiError(UNAVAILABLE, message).response().with("retry-after", "1");
     }
 
     private AdminResponse append(String pipeline, String source, Bytes body) {
         node.residencies().strictRefusal(PipelineKind.KIND.id(pipeline)).ifPresent(reason -> {
-            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+            throw new Refusal(PERMISSION_DENIED, reason);
         });
         Input.Webhook webhook = find(pipeline, source)
                 .or(() -> {
                     node.state().catchUp();
                     return find(pipeline, source);
                 })
-                .orElseThrow(() -> new HttpException(
-                        AdminResponse.NOT_FOUND, "There is no such webhook, or its pipeline is stopped."));
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "There is no such webhook, or its pipeline is stopped."));
         List<byte[]> records = split(body.toUtf8());
         node.diskAlarm().refusal().ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(UNAVAILABLE, reason);
         });
         Names names = Names.of(pipeline);
-        if (backlog(names, source) >= webhook.backlogMax()) {
-            return throttle("The pipeline has too many unprocessed records.");
+        try {
+            if (backlog(names, source) >= webhook.backlogMax()) {
+                return throttle("The pipeline has too many unprocessed records.");
+            }
+            resources.topics().append(names.webhook(source), records);
+        } catch (Refusal e) {
+            // The sender is not at fault, even if the topic does not exist yet.
+            return unavailable(e.getMessage());
         }
-        resources.topics().append(names.webhook(source), records);
         accepted.add(records.size());
         return AdminResponse.json(AdminResponse.OK, Json.object().put("accepted", records.size()));
     }
@@ -182,8 +196,7 @@ final class Webhooks implements HttpServer.Handler {
         try (JsonParser json = new JsonFactory().createParser(body)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
                 if (token.isScalarValue() || (json.isExpectedStartObjectToken() && records.size() == RECORDS_MAX)) {
-                    throw new HttpException(
-                            AdminResponse.BAD_REQUEST, "Expected up to " + RECORDS_MAX + " JSON objects.");
+                    throw new Refusal(INVALID, "Expected up to " + RECORDS_MAX + " JSON objects.");
                 }
                 if (json.isExpectedStartObjectToken()) {
                     int start = (int) json.currentTokenLocation().getCharOffset();
@@ -192,18 +205,18 @@ final class Webhooks implements HttpServer.Handler {
                             .array());
                 }
             }
-        } catch (IOException _) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "The body is not JSON.");
+        } catch (IOException e) {
+            throw new Refusal(INVALID, "The body is not JSON.", e);
         }
         return records;
     }
 
     private AdminResponse throttle(String reason) {
         throttled.increment();
-        return new HttpException(TOO_MANY_REQUESTS, reason).response().with("retry-after", "1");
+        return new ApiError(BUSY, reason).response().with("retry-after", "1");
     }
 
-    private static CompletableFuture<AdminResponse> error(int status, String message) {
-        return CompletableFuture.completedFuture(new HttpException(status, message).response());
+    private static CompletableFuture<AdminResponse> error(Refusal.Code code, String message) {
+        return CompletableFuture.completedFuture(new ApiError(code, message).response());
     }
 }

@@ -1,5 +1,8 @@
 package meridian.flow;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +89,7 @@ final class Workers {
             Path file = scratch(name).resolve(model + ".zip");
             node.services()
                     .find(Models.class)
-                    .orElseThrow(() -> new Refusal("Models are not available yet."))
+                    .orElseThrow(() -> new Refusal(UNAVAILABLE, "Models are not available yet."))
                     .copy(pinned, file);
             modelFiles.put(model, file.toString());
         });
@@ -132,23 +135,25 @@ final class Workers {
                     throw invalid;
                 }
                 child.violation().ifPresent(found -> {
-                    throw new Refusal("The worker failed: " + found.message() + ".");
+                    throw new Refusal(REFUSED, "The worker failed: " + found.message() + ".", e);
                 });
                 throw new Refusal(
+                        REFUSED,
                         process.waitFor(Duration.ofMillis(100))
                                 ? "The worker exited with code " + process.exitValue()
                                         + "; code 3 means that it exceeded flow.worker-memory."
                                 : String.valueOf(
-                                        Objects.requireNonNull(e.getCause()).getMessage()));
+                                        Objects.requireNonNull(e.getCause()).getMessage()),
+                        e);
             } finally {
                 child.kill();
                 process.destroyForcibly().onExit().join();
                 clear(name);
             }
         } catch (IOException e) {
-            throw new Refusal("Failed to start a worker: " + e.getMessage());
-        } catch (TimeoutException _) {
-            throw new Refusal("The worker did not finish within " + CALL_SECONDS_MAX + " s.");
+            throw new Refusal(REFUSED, "Failed to start a worker: " + e.getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new Refusal(REFUSED, "The worker did not finish within " + CALL_SECONDS_MAX + " s.", e);
         }
     }
 

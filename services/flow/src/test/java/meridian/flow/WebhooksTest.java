@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import meridian.base.Bytes;
-import meridian.component.HttpException;
+import meridian.server.Refusal;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +21,6 @@ class WebhooksTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "[{}, 2]", "{\"a\":", "[{}", "a=b"})
     void any_other_body_is_rejected(String body) {
-        assertThatThrownBy(() -> Webhooks.split(body)).isInstanceOf(HttpException.class);
+        assertThatThrownBy(() -> Webhooks.split(body)).isInstanceOf(Refusal.class);
     }
 }

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -25,6 +27,7 @@ record BrokerKeys(Supplier<List<Feeds.ChangeFeed>> changeFeeds, Function<String,
         Refusal.unless(
                 Stream.concat(Stream.of(Outbox.ALL), ofFeeds)
                         .anyMatch(allowed -> allowed.intersect(query.range()).equals(query.range())),
+                REFUSED,
                 "No feed has these keys.");
         return spaces.apply(query.space()).read(query);
     }
@@ -33,6 +36,7 @@ record BrokerKeys(Supplier<List<Feeds.ChangeFeed>> changeFeeds, Function<String,
     public void delete(Deletion deletion) throws InterruptedException, ExecutionException {
         Refusal.unless(
                 deletion.keys().stream().map(FeedStore.Change::key).allMatch(Outbox.ALL::contains),
+                REFUSED,
                 "These keys are not in the outbox.");
         spaces.apply(deletion.space()).delete(deletion);
     }

@@ -1,5 +1,8 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -128,15 +131,16 @@ record ConsumerGroups(Supplier<Optional<Admin>> used) {
     private Map<TopicPartition, Long> committed(Request request, String group) {
         request.require(GROUP, Action.READ, group);
         Refusal.unless(
-                !Feeds.isFeedGroup(group), group + " holds the revision that a feed has reached, and no offsets.");
+                !Feeds.isFeedGroup(group),
+                REFUSED,
+                group + " holds the revision that a feed has reached, and no offsets.");
         Map<TopicPartition, Long> positions = new HashMap<>();
         used.get()
                 .ifPresent(admin ->
                         positions.putAll(positions(admin, List.of(group)).getOrDefault(group, Map.of())));
         positions.keySet().removeIf(partition -> !request.may("topic", Action.READ, partition.topic()));
         if (positions.isEmpty()) {
-            throw new Refusal(
-                    Refusal.Code.NOT_FOUND, "The group " + group + " does not exist or has no committed offsets.");
+            throw new Refusal(NOT_FOUND, "The group " + group + " does not exist or has no committed offsets.");
         }
         return positions;
     }

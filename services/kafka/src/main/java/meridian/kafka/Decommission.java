@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +128,8 @@ final class Decommission {
 
     void requireRemovable(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
         if (brokers.of(node).controller() && brokers.controllerCount() <= 2) {
-            throw new Refusal("Kafka's controllers would have no majority without " + node + ". Add a member first.");
+            throw new Refusal(
+                    REFUSED, "Kafka's controllers would have no majority without " + node + ". Add a member first.");
         }
         requireHeirsInResidencies(brokers, node);
         if (names(ClusterMember::isAlive).contains(node)) {
@@ -140,8 +143,10 @@ final class Decommission {
                     .sorted()
                     .toList();
             if (!topics.isEmpty()) {
-                throw new Refusal(node + " is down, and has the only replica of a partition of " + Formats.list(topics)
-                        + ". Start it, or discard that data with --now.");
+                throw new Refusal(
+                        REFUSED,
+                        node + " is down, and has the only replica of a partition of " + Formats.list(topics)
+                                + ". Start it, or discard that data with --now.");
             }
         }
     }
@@ -167,6 +172,7 @@ final class Decommission {
                                 || moving.contains(partition)
                                 || others >= Math.min(info.replicas().size(), ReplicationFactor.MAX)
                                 || names(ClusterMember::draining).contains(node),
+                        REFUSED,
                         "No other node in " + residency.describe() + " can take the replicas of topic "
                                 + partition.topic() + ". Add one there first.");
             });

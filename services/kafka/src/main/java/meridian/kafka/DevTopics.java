@@ -1,5 +1,8 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +45,7 @@ record DevTopics(Supplier<Admin> client) {
                     .toCompletableFuture()
                     .join();
             if (error != null && !(error instanceof TopicExistsException)) {
-                throw new Refusal("Failed to create topic \"" + name + "\": " + error.getMessage());
+                throw new Refusal(REFUSED, "Failed to create topic \"" + name + "\": " + error.getMessage());
             }
         });
     }
@@ -85,12 +88,13 @@ record DevTopics(Supplier<Admin> client) {
                                         .handle((_, error) -> error == null)
                                         .toCompletableFuture()
                                         .join()),
+                        REFUSED,
                         "Failed to empty the topics.");
             } finally {
                 changePolicy(admin, compacted, AlterConfigOp.OpType.SUBTRACT);
             }
         } catch (ExecutionException e) {
-            throw new Refusal("Failed to empty the topics: " + Tasks.messageOf(e));
+            throw new Refusal(REFUSED, "Failed to empty the topics: " + Tasks.messageOf(e), e);
         }
     }
 
@@ -106,7 +110,7 @@ record DevTopics(Supplier<Admin> client) {
     private static NewTopic parse(String text) {
         Matcher parts = TOPIC.matcher(text);
         if (!parts.matches()) {
-            throw new Refusal("--topic " + text + " is not NAME or NAME:PARTITIONS.");
+            throw new Refusal(INVALID, "--topic " + text + " is not NAME or NAME:PARTITIONS.");
         }
         return new NewTopic(
                 parts.group(1), Optional.ofNullable(parts.group(2)).map(Integer::valueOf), Optional.empty());

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -172,6 +174,7 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
         String space = FeedKind.Route.of(change.name()).space();
         Refusal.unless(
                 spaces.containsKey(space) || change.declared().contains(SpaceKind.KIND.id(space)),
+                REFUSED,
                 "There is no Raft space " + space + ". A Paxos space has no log of changes.");
     }
 

@@ -1,6 +1,7 @@
 package meridian.kafka;
 
 import static meridian.kafka.LocalTopics.await;
+import static meridian.server.Refusal.Code.REFUSED;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,8 +93,11 @@ record GroupBackup(String id, boolean share, Map<String, String> settings, Map<I
                                         .all());
             }
         } catch (Refusal e) {
-            throw new Refusal("Restored the messages, but not the offsets of group " + id
-                    + ", which must have no members. " + e.getMessage());
+            throw new Refusal(
+                    REFUSED,
+                    "Restored the messages, but not the offsets of group " + id + ", which must have no members. "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +37,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
     static SortedMap<Integer, List<Integer>> within(Admin admin, Residency residency, int partitions, int replicas) {
         Poll.until(BROKERS_TIMEOUT, () -> !brokers(admin, residency).isEmpty());
         List<Node> allowed = brokers(admin, residency);
-        Refusal.unless(!allowed.isEmpty(), "No broker is running in " + residency.describe() + ".");
+        Refusal.unless(!allowed.isEmpty(), REFUSED, "No broker is running in " + residency.describe() + ".");
         return new HomeAssignment(Rack.siteOf(allowed.getFirst()).region(), allowed)
                 .replicas(partitions, Math.min(replicas, allowed.size()));
     }
@@ -68,7 +70,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
             return placement.lack(brokers.stream().map(Rack::siteOf).toList()).isEmpty();
         });
         if (!enough) {
-            throw new Refusal("Too few brokers are running for its placement.");
+            throw new Refusal(REFUSED, "Too few brokers are running for its placement.");
         }
         HomeAssignment spread = new HomeAssignment(placement.home(), brokers);
         return switch (placement.survival()) {
@@ -104,7 +106,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
         List<Site> atHome =
                 sites.stream().filter(site -> site.region().equals(home)).toList();
         if (atHome.isEmpty() || brokers.size() < replicas) {
-            throw new Refusal("That takes " + replicas + " running brokers, one of them in " + home + ".");
+            throw new Refusal(REFUSED, "That takes " + replicas + " running brokers, one of them in " + home + ".");
         }
         SortedMap<Integer, List<Integer>> all = new TreeMap<>();
         for (int partition = 0; partition < partitions; partition++) {

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -365,7 +367,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
             return false;
         }
         if (!folderProperty("cluster.id").equals(brokers.id())) {
-            throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
+            throw new Refusal(REFUSED, folder + " holds the log of another cluster: move it away, or delete it");
         }
         return true;
     }

@@ -1,5 +1,10 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -139,7 +144,7 @@ final class LocalTopics implements Topics, AutoCloseable {
                         .map(value -> new Topics.Entry(Bytes.EMPTY, Bytes.wrap(value), List.of()))
                         .toList())) {
             if (!receipt.error().isEmpty()) {
-                throw new Refusal(receipt.error());
+                throw new Refusal(REFUSED, receipt.error());
             }
         }
     }
@@ -304,7 +309,7 @@ final class LocalTopics implements Topics, AutoCloseable {
     }
 
     private RunningBroker running() {
-        return broker.get().orElseThrow(() -> new Refusal("The Kafka broker of this node is not ready."));
+        return broker.get().orElseThrow(() -> new Refusal(UNAVAILABLE, "The Kafka broker of this node is not ready."));
     }
 
     private Map<String, Object> settings(Map<String, Object> more) {
@@ -316,16 +321,17 @@ final class LocalTopics implements Topics, AutoCloseable {
     static <T extends @Nullable Object> T await(Future<T> request) {
         try {
             return request.get();
-        } catch (InterruptedException _) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal("A request to Kafka was interrupted.");
+            throw new Refusal(UNKNOWN_OUTCOME, "A request to Kafka was interrupted.", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw new Refusal(Refusal.Code.NOT_FOUND, "A request to Kafka failed: the topic does not exist.");
+                throw new Refusal(NOT_FOUND, "A request to Kafka failed: the topic does not exist.", e);
             }
             throw new Refusal(
                     e.getCause() instanceof RetriableException ? Refusal.Code.UNKNOWN_OUTCOME : Refusal.Code.REFUSED,
-                    "A request to Kafka failed: " + Tasks.messageOf(e));
+                    "A request to Kafka failed: " + Tasks.messageOf(e),
+                    e);
         }
     }
 

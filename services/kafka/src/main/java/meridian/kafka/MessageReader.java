@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +69,7 @@ final class MessageReader {
 
     Topics.Page read(Topics.Read request) throws InterruptedException {
         if (!lock.tryLock(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new Refusal("too many topics are being read; try again");
+            throw new Refusal(BUSY, "too many topics are being read; try again");
         }
         try {
             if (consumer == null || !request.equals(continuation)) {

@@ -1,5 +1,8 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +61,7 @@ final class PartitionReader {
         for (int bytes = 0; bytes < PAGE_BYTES && next < range.to; ) {
             Refusal.unless(
                     Machine.ticker().since(begin).compareTo(TIMEOUT) < 0,
+                    UNAVAILABLE,
                     "partition " + partition + " is unavailable.");
             for (ConsumerRecord<byte[], byte[]> message : consumer.poll(POLL)) {
                 if (message.offset() >= next && message.offset() < range.to) {
@@ -65,7 +69,7 @@ final class PartitionReader {
                     bytes += page.getLast().length;
                 }
             }
-            Refusal.unless(bytes <= MESSAGE_BYTES_MAX, "a message exceeds 32 MiB.");
+            Refusal.unless(bytes <= MESSAGE_BYTES_MAX, REFUSED, "a message exceeds 32 MiB.");
             next = Math.clamp(consumer.position(partition, TIMEOUT), next, range.to);
         }
         return new Messages(range.topic, range.partition, page, next);

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -84,6 +86,7 @@ record QueueResource(TopicResource topics) implements Resource<QueueKind.Spec, R
                     boolean isOwn = name.equals(change.name());
                     Refusal.unless(
                             !isOwn || current.isEmpty() || change.current().isPresent(),
+                            REFUSED,
                             "There is a topic \"" + name + "\" already.");
                     Map<String, String> settings = new HashMap<>(isOwn ? Map.of() : Map.of("retention.ms", "-1"));
                     if (name.equals(change.name() + DelayRelay.DEAD)) {

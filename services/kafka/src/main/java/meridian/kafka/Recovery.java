@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -202,7 +204,7 @@ final class Recovery {
         } else if (acceptLoss.callAll(topic, TIMEOUT.multipliedBy(2)).join().values().stream()
                 .allMatch(count -> count == 0)) {
             throw new Refusal(
-                    Refusal.Code.NOT_FOUND,
+                    NOT_FOUND,
                     "No running broker has a damaged replica of " + topic + ", or waits to compare its logs.");
         }
         return true;

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +86,7 @@ final class TopicFetcher {
                 .map(each -> new TopicPartition(request.topic(), each.partition()))
                 .collect(Collectors.toSet());
         if (partitions.isEmpty()) {
-            throw new Refusal("there is no topic \"" + request.topic() + "\"");
+            throw new Refusal(NOT_FOUND, "there is no topic \"" + request.topic() + "\"");
         }
         if (!continues || !partitions.equals(consumer.assignment())) {
             consumer.assign(partitions);

@@ -1,6 +1,8 @@
 package meridian.kafka;
 
 import static meridian.kafka.LocalTopics.await;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -107,7 +109,7 @@ final class TopicSource implements BackupSource {
     private RunningBroker running() {
         start.run();
         Poll.until(TIMEOUT, () -> broker.get().isPresent());
-        return broker.get().orElseThrow(() -> new Refusal("The Kafka broker of this node is not ready."));
+        return broker.get().orElseThrow(() -> new Refusal(UNAVAILABLE, "The Kafka broker of this node is not ready."));
     }
 
     private AdminLease connect() {
@@ -146,7 +148,7 @@ final class TopicSource implements BackupSource {
                     }
                 }
             }
-            Refusal.unless(errors.isEmpty(), errors.stream().limit(3).collect(Collectors.joining(" ")));
+            Refusal.unless(errors.isEmpty(), REFUSED, errors.stream().limit(3).collect(Collectors.joining(" ")));
         } finally {
             broker.get().ifPresent(open -> open.call(BrokerApi.EXPORT, PartitionReader.Range.NONE));
         }
@@ -348,7 +350,7 @@ final class TopicSource implements BackupSource {
                 .filter(each -> each.getValue().id() == id)
                 .map(each -> new NodeId(each.getKey()))
                 .findFirst()
-                .orElseThrow(() -> new Refusal("Partition " + partition + " has no leader."));
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "Partition " + partition + " has no leader."));
     }
 
     private static TopicDescription describe(Admin admin, String topic) {

@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -95,6 +97,7 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
                 !status.primary().isEmpty()
                         || status.members().stream()
                                 .allMatch(member -> member.error().isEmpty()),
+                REFUSED,
                 state + ": " + status.reason() + ". It is retried until you delete it.");
         return Optional.of(state + ".")
                 .filter(_ -> status.state() != SqlApi.State.READY && status.state() != SqlApi.State.DEGRADED);

@@ -1,5 +1,10 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -150,16 +155,19 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                         Parameters.requireAllowed(name, "", Denials.ofOwner(request.user(), "parameter " + name)));
         Refusal.unless(
                 spec.parameters().size() <= PARAMETERS_MAX,
+                INVALID,
                 "A database has at most " + PARAMETERS_MAX + " parameters.");
-        Refusal.unless(spec.backupIntervalMillis() >= BACKUP_INTERVAL_MIN, "Backups are at least a minute apart.");
+        Refusal.unless(
+                spec.backupIntervalMillis() >= BACKUP_INTERVAL_MIN, INVALID, "Backups are at least a minute apart.");
         long retention = old.map(known -> known.spec().retentionMillis()).orElse(0L);
-        Refusal.unless(spec.retentionMillis() <= retention || hasBuckets(), Maintenance.NO_FILES);
+        Refusal.unless(spec.retentionMillis() <= retention || hasBuckets(), REFUSED, Maintenance.NO_FILES);
         // WAL has been dropped since those were taken.
         Refusal.unless(
                 retention > 0
                         || spec.retentionMillis() == 0
                         || old.stream()
                                 .allMatch(known -> catalog.backups(known.id()).isEmpty()),
+                BUSY,
                 "The old backups are still being deleted: try again.");
         var _ = old.map(known -> changed(known, change)).orElseGet(() -> plan(change));
     }
@@ -196,9 +204,9 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         Database next = old.with(spec, nodes);
         if (!spec.parameters().equals(old.spec().parameters())) {
             Collection<String> objections = host.peers().check(next);
-            Refusal.unless(!objections.isEmpty(), "No replica could check the parameters.");
+            Refusal.unless(!objections.isEmpty(), UNAVAILABLE, "No replica could check the parameters.");
             objections.forEach(objection ->
-                    Refusal.unless(objection.isEmpty(), "PostgreSQL rejects the parameters: " + objection));
+                    Refusal.unless(objection.isEmpty(), REFUSED, "PostgreSQL rejects the parameters: " + objection));
         }
         return next;
     }
@@ -229,6 +237,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
     public void delete(Request request, String name) {
         Refusal.unless(
                 !catalog.isRestoreSource(catalog.require(name).id()),
+                REFUSED,
                 "Another database is being restored from its backups.");
         catalog.delete(name);
     }

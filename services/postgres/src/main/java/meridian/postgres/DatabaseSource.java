@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,7 +37,7 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
     }
 
     private Archive archive(String id) {
-        return Archive.of(provisioning.host().node(), id).orElseThrow(() -> new Refusal(Maintenance.NO_FILES));
+        return Archive.of(provisioning.host().node(), id).orElseThrow(() -> new Refusal(REFUSED, Maintenance.NO_FILES));
     }
 
     @Override
@@ -51,7 +53,9 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
             }
         }
         Refusal.unless(
-                failed.isEmpty(), "There is no usable base backup, or no primary, of " + Formats.list(failed) + ".");
+                failed.isEmpty(),
+                REFUSED,
+                "There is no usable base backup, or no primary, of " + Formats.list(failed) + ".");
     }
 
     private boolean backUp(Database listed, Items items) {
@@ -132,7 +136,7 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
                     .health(name)
                     .statuses()
                     .values()
-                    .forEach(replica -> Refusal.unless(replica.error().isEmpty(), replica.error()));
+                    .forEach(replica -> Refusal.unless(replica.error().isEmpty(), REFUSED, replica.error()));
         }
         archive.deleteAll("");
     }

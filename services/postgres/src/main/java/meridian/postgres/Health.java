@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -117,6 +119,7 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
         List<String> slots = primary().map(found -> found.report().slots()).orElse(List.of());
         Refusal.unless(
                 slots.isEmpty() || successors.stream().anyMatch(this::hasSlots),
+                REFUSED,
                 "Database " + database.name() + " would lose logical replication slots (" + String.join(", ", slots)
                         + "). "
                         + (database.major() < 17

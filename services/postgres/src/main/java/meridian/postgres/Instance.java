@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -454,7 +456,7 @@ final class Instance implements AutoCloseable {
                             database,
                             origin,
                             data,
-                            Archive.of(node, origin.id()).orElseThrow(() -> new Refusal(Maintenance.NO_FILES)))
+                            Archive.of(node, origin.id()).orElseThrow(() -> new Refusal(REFUSED, Maintenance.NO_FILES)))
                     .run();
         }
         identifyAnew(0);
@@ -472,10 +474,11 @@ final class Instance implements AutoCloseable {
                 .isPresent()) {
             Refusal.unless(
                     !new Health(database, host.peers().survey(database)).primaryLacksData(),
+                    REFUSED,
                     "it is not replaced while the primary is damaged");
             stop(Duration.ZERO);
             announce("cloning");
-            Refusal.unless(!node.diskAlarm().wasAtReserve(), "the disk is full, except for node.disk-reserve");
+            Refusal.unless(!node.diskAlarm().wasAtReserve(), REFUSED, "the disk is full, except for node.disk-reserve");
             connectUpstream();
             keepDivergedWal();
             data.cloneFromPrimary();

@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -147,7 +149,7 @@ final class Integrity implements AutoCloseable {
     }
 
     Verifier.Answer answer(Verifier.Question question) {
-        Refusal.unless(data.identity().isPresent(), "the replica has no data");
+        Refusal.unless(data.identity().isPresent(), REFUSED, "the replica has no data");
         return verifier.answer(question, position());
     }
 

@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,7 +163,7 @@ final class Maintenance implements AutoCloseable {
         }
         Optional<Archive> archive = Archive.of(node, first.id());
         attemptWithPause("back up", () -> {
-            Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, NO_FILES);
+            Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, REFUSED, NO_FILES);
             archive.ifPresent(found -> new Backups(
                             database, data, found, catalog, node.environment().clock())
                     .run());

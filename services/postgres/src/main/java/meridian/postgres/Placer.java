@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -78,10 +80,13 @@ record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable, Residenc
                 .within(residency)
                 .lack(candidates(spec, current, _ -> false))
                 .ifPresent(lack -> {
-                    throw new Refusal("Cannot place the database: " + lack + "."
-                            + (others.isEmpty()
-                                    ? ""
-                                    : " Down, or without this version of PostgreSQL: " + Formats.list(others) + "."));
+                    throw new Refusal(
+                            REFUSED,
+                            "Cannot place the database: " + lack + "."
+                                    + (others.isEmpty()
+                                            ? ""
+                                            : " Down, or without this version of PostgreSQL: " + Formats.list(others)
+                                                    + "."));
                 });
         return place(spec, current, _ -> false).orElseThrow();
     }

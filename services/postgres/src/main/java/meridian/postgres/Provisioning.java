@@ -1,5 +1,8 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -81,15 +84,17 @@ record Provisioning(Instances host) implements Frontend.Servers {
     /** Returns when the server commits. Clients often open their first connections at the same time, so it does one thing at a time. */
     @Override
     public synchronized void ensure(String server, String database) {
-        Refusal.unless(Bytes.utf8(database).length() <= Login.NAME_BYTES_MAX, "Its name is too long.");
+        Refusal.unless(Bytes.utf8(database).length() <= Login.NAME_BYTES_MAX, INVALID, "Its name is too long.");
         if (host.catalog().find(server).isEmpty()) {
             add(new SqlApi.Create(server, null, null), null, usual(), null);
         }
         Refusal.unless(
                 Poll.until(Duration.ofMinutes(1), () -> hasStarted(health(server))),
+                REFUSED,
                 "Database \"" + server + "\" did not start: see meridian sql show.");
         Refusal.unless(
                 host.peers().ensure(host.catalog().require(server), database),
+                REFUSED,
                 "Its server has failed: see meridian sql logs " + server + ".");
     }
 
@@ -99,6 +104,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 .forEach(status -> Refusal.unless(
                         status.error().isEmpty()
                                 || !health.database().topology().isNew(),
+                        REFUSED,
                         status.error()));
         return health.commits();
     }
@@ -117,15 +123,18 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 time.stream()
                         .allMatch(target -> target.toEpochMilli()
                                 <= host.node().environment().clock().unixMillis()),
+                INVALID,
                 "The time is in the future.");
         List<Backup> all = host.catalog().backups(source.id());
-        Refusal.unless(!all.isEmpty(), "Database \"" + source.name() + "\" has no backup.");
+        Refusal.unless(!all.isEmpty(), REFUSED, "Database \"" + source.name() + "\" has no backup.");
         Backup backup = all.reversed().stream()
                 .filter(each ->
                         time.isEmpty() || each.finishedMillis() <= time.get().toEpochMilli())
                 .findFirst()
-                .orElseThrow(() -> new Refusal("The earliest restorable time is "
-                        + Instant.ofEpochMilli(all.getFirst().finishedMillis()) + "."));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "The earliest restorable time is "
+                                + Instant.ofEpochMilli(all.getFirst().finishedMillis()) + "."));
         Optional<String> end = health.commits() ? host.peers().archive(source) : Optional.empty();
         Map<String, String> target = time.map(found -> Map.of("recovery_target_time", TIMESTAMP.format(found)))
                 .or(() -> end.map(lsn -> Map.of("recovery_target_lsn", lsn)))
@@ -150,6 +159,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
     static void requireValid(String name) {
         Refusal.unless(
                 NAME.matcher(name).matches(),
+                INVALID,
                 "A database's name has up to 40 lower-case letters, digits, - and _, a letter first, and is not postgres, template0 or template1.");
     }
 
@@ -177,8 +187,8 @@ record Provisioning(Instances host) implements Frontend.Servers {
         requireValid(request.name());
         String survive = Objects.requireNonNullElse(
                 request.survive(), defaults.survival().word());
-        Refusal.unless(survive.matches("region|zone|node|none"), "A database survives region, zone or none.");
-        host.node().diskAlarm().refusal().ifPresent(reason -> Refusal.unless(false, reason + "."));
+        Refusal.unless(survive.matches("region|zone|node|none"), INVALID, "A database survives region, zone or none.");
+        host.node().diskAlarm().refusal().ifPresent(reason -> Refusal.unless(false, REFUSED, reason + "."));
         Spec spec = new Spec(
                 Objects.requireNonNullElse(request.home(), defaults.home()),
                 Survival.parse(survive),
@@ -187,6 +197,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 host.node().services().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
         Map.Entry<Integer, Set<NodeId>> version = version(wanted)
                 .orElseThrow(() -> new Refusal(
+                        REFUSED,
                         "No node has PostgreSQL" + (wanted == null ? "" : " " + wanted) + ". " + Installation.ADVICE));
         List<String> nodes = new Placer(host.node().cluster(), host.catalog().all(), version.getValue(), residency)
                 .require(spec, List.of());

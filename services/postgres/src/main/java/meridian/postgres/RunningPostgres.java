@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -292,6 +294,7 @@ final class RunningPostgres implements RunningComponent {
                                         instances.residencyOf(database.name()))
                                 .place(database.spec(), database.nodes(), member::equals)
                                 .isPresent(),
+                        REFUSED,
                         "no other node can take its replica of database " + database.name()
                                 + ": add a node with PostgreSQL " + database.major() + " first"));
     }

@@ -1,5 +1,10 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -61,7 +66,8 @@ final class SqlOperations {
         });
         forAdmins(SqlApi.SWITCHOVER, SqlApi.Switchover::name, (_, wanted) -> {
             SqlApi.OnNode target = new SqlApi.OnNode(wanted.name(), wanted.to());
-            Refusal.unless(!wanted.acceptDataLoss() || wanted.to() != null, "Name the surviving replica with --to.");
+            Refusal.unless(
+                    !wanted.acceptDataLoss() || wanted.to() != null, REFUSED, "Name the surviving replica with --to.");
             return wanted.acceptDataLoss() ? force(target) : switchOver(target);
         });
         forAdmins(SqlApi.RESTART, SqlApi.OnNode::name, (_, target) -> restart(target));
@@ -82,7 +88,7 @@ final class SqlOperations {
             try {
                 return handler.handle(request, body);
             } catch (PostgresException e) {
-                throw new Refusal("A node failed: " + e.getMessage());
+                throw new Refusal(REFUSED, "A node failed: " + e.getMessage(), e);
             }
         });
     }
@@ -90,6 +96,7 @@ final class SqlOperations {
     private SqlApi.Endpoint endpoint() {
         Refusal.unless(
                 host.config().enabled(),
+                NOT_FOUND,
                 "PostgreSQL is disabled on " + cluster.self().node() + ": name another node with --endpoints.");
         Address listen = host.config().port().listen();
         frontend.update();
@@ -106,6 +113,7 @@ final class SqlOperations {
         Database database = health.database();
         Refusal.unless(
                 target.node() == null || !database.topology().isPrimaryOn(target.node()),
+                REFUSED,
                 target.node() + " is already the primary.");
         Replica successor = database.topology().target().voters().stream()
                 .filter(voter -> health.standbys().contains(voter.node())
@@ -113,12 +121,15 @@ final class SqlOperations {
                         && (target.node() == null || voter.node().equals(target.node())))
                 .max(Comparator.comparing(
                         voter -> voter.region().equals(database.spec().home())))
-                .orElseThrow(() -> new Refusal("There is no standby that has caught up"
-                        + (target.node() == null ? "." : " on " + target.node() + ".")));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "There is no standby that has caught up"
+                                + (target.node() == null ? "." : " on " + target.node() + ".")));
         Poll.until(SLOTS_TIMEOUT, () -> provisioning.health(target.name()).hasSlots(successor.node()));
         provisioning.health(target.name()).requireSlotsOn(List.of(successor.node()));
         String damage = host.peers().verify(database, successor.node());
-        Refusal.unless(damage.isEmpty(), "The replica on " + successor.node() + " is damaged: " + damage + ".");
+        Refusal.unless(
+                damage.isEmpty(), REFUSED, "The replica on " + successor.node() + " is damaged: " + damage + ".");
         return replace(
                 database,
                 database.with(database.spec().withHome(successor.region()), database.nodes())
@@ -128,13 +139,13 @@ final class SqlOperations {
     private long force(SqlApi.OnNode target) {
         Health health = provisioning.health(target.name());
         Database database = health.database();
-        Refusal.unless(!health.commits(), "The database has a working primary.");
+        Refusal.unless(!health.commits(), REFUSED, "The database has a working primary.");
         Replica survivor = Optional.ofNullable(health.statuses().get(nodeOf(target)))
                 .map(status -> status.report().replica())
-                .orElseThrow(() -> new Refusal("That node does not respond, or has no data."));
+                .orElseThrow(() -> new Refusal(REFUSED, "That node does not respond, or has no data."));
         host.peers().acceptLoss(database, survivor.node());
         Topology forced = database.topology().forcedTo(survivor, database.spec().survival());
-        Refusal.unless(catalog.replaceWithLoss(database, database.with(forced)), CHANGED);
+        Refusal.unless(catalog.replaceWithLoss(database, database.with(forced)), BUSY, CHANGED);
         for (Replica other : health.incomplete()) {
             if (!other.equals(survivor)) {
                 host.peers().rebuild(database, other.node());
@@ -146,16 +157,17 @@ final class SqlOperations {
     private boolean rebuild(SqlApi.OnNode target) {
         Database database = catalog.require(target.name());
         String node = nodeOf(target);
-        Refusal.unless(database.topology().elected(), "The database has no primary to copy.");
-        Refusal.unless(!database.topology().isPrimaryOn(node), node + " is the primary: switch over first.");
+        Refusal.unless(database.topology().elected(), REFUSED, "The database has no primary to copy.");
+        Refusal.unless(!database.topology().isPrimaryOn(node), REFUSED, node + " is the primary: switch over first.");
         Refusal.unless(
                 !provisioning.health(target.name()).primaryLacksData(),
+                REFUSED,
                 "The primary is damaged, so its copy would be too.");
         return host.peers().rebuild(database, node);
     }
 
     private long replace(Database before, Database after) {
-        Refusal.unless(catalog.replace(before, after), CHANGED);
+        Refusal.unless(catalog.replace(before, after), BUSY, CHANGED);
         return before.topology().epoch();
     }
 
@@ -178,15 +190,19 @@ final class SqlOperations {
                         .primary()
                         .map(Replica::node)
                         .orElse(database.nodes().getFirst()));
-        Refusal.unless(database.hosts().contains(node), "The replicas are on " + Formats.list(database.hosts()) + ".");
+        Refusal.unless(
+                database.hosts().contains(node),
+                REFUSED,
+                "The replicas are on " + Formats.list(database.hosts()) + ".");
         return node;
     }
 
     private long backUp(Health health) {
         Refusal.unless(
                 health.database().spec().retentionMillis() > 0,
+                REFUSED,
                 "Backups are off: turn them on with meridian sql set --retention.");
-        Refusal.unless(health.commits(), "The database is unavailable.");
+        Refusal.unless(health.commits(), UNAVAILABLE, "The database is unavailable.");
         return catalog.requestBackup(health.database().id());
     }
 }

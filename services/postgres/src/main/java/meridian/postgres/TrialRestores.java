@@ -1,5 +1,7 @@
 package meridian.postgres;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +92,7 @@ record TrialRestores(Instances host, Database database, DataDirectory data) {
             long needed = Long.parseLong(sql.value(SPACE_NEEDED));
             Refusal.unless(
                     needed < host.node().diskAlarm().reserve().spare(),
+                    REFUSED,
                     "it needs " + Formats.bytes(needed) + " of free space on "
                             + host.node().links().self() + "; postgres.restore-test-every: 0s turns it off");
         }

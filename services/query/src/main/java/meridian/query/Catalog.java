@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Map;
 import java.util.Optional;
 import meridian.access.Authorizer;
@@ -63,7 +65,7 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
                             .mapToLong(each -> codec.encode().apply(each).length)
                             .sum()
                     > BYTES_MAX) {
-                throw new Refusal("The limit of 2 MiB is reached: delete or shorten a " + noun + " first.");
+                throw new Refusal(REFUSED, "The limit of 2 MiB is reached: delete or shorten a " + noun + " first.");
             }
             state.update(txn -> row(name).put(txn, definition));
         }

@@ -1,5 +1,8 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -173,7 +176,7 @@ final class CatalogResources {
                     .map(QueryApi.View::owner)
                     .orElseGet(request::owner);
             jobs.await(request, new Task.Query(sql, Task.ResultFormat.TABLE, 0), job -> {
-                Refusal.unless(!job.access.hasUsedView(name), "View \"" + name + "\" would depend on itself.");
+                Refusal.unless(!job.access.hasUsedView(name), REFUSED, "View \"" + name + "\" would depend on itself.");
                 List<ResultTable.Column> columns =
                         job.description(ResultTable.class).columns();
                 checkMasks(
@@ -195,10 +198,11 @@ final class CatalogResources {
 
         private static void checkMasks(Set<String> masked, List<String> columns) {
             for (String name : masked) {
-                Refusal.unless(columns.contains(name), Spelling.unknown("column", name, columns));
+                Refusal.unless(columns.contains(name), INVALID, Spelling.unknown("column", name, columns));
                 for (String other : columns) {
                     Refusal.unless(
                             masked.contains(other) || !reveals(other, name),
+                            INVALID,
                             "Column \"" + other + "\" would reveal \"" + name
                                     + "\": leave it out or mask it, or rename it if it is unrelated.");
                 }
@@ -237,7 +241,9 @@ final class CatalogResources {
                     .readable(request.user())
                     .values()
                     .forEach(each -> Refusal.unless(
-                            !each.queries().contains(name), "Dashboard \"" + each.name() + "\" shows this query."));
+                            !each.queries().contains(name),
+                            REFUSED,
+                            "Dashboard \"" + each.name() + "\" shows this query."));
             super.delete(request, name);
         }
     }
@@ -263,8 +269,12 @@ final class CatalogResources {
             for (String query : change.wanted().queries()) {
                 request.require(Catalog.DASHBOARD, Action.READ, query);
                 if (saved.find(query).isEmpty() && !change.declared().contains(CatalogKinds.SAVED_QUERIES.id(query))) {
-                    throw new Refusal(Spelling.unknown(
-                            "saved query", query, saved.readable(request.user()).keySet()));
+                    throw new Refusal(
+                            REFUSED,
+                            Spelling.unknown(
+                                    "saved query",
+                                    query,
+                                    saved.readable(request.user()).keySet()));
                 }
             }
         }

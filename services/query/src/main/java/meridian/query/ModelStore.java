@@ -1,5 +1,9 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +46,7 @@ record ModelStore(NodeContext node) implements Models {
     Buckets buckets() {
         return node.services()
                 .find(Buckets.class)
-                .orElseThrow(() -> new Refusal("This node runs no object storage: see files.startup."));
+                .orElseThrow(() -> new Refusal(REFUSED, "This node runs no object storage: see files.startup."));
     }
 
     /** Returns the names of the models that the user may read. */
@@ -74,7 +78,7 @@ record ModelStore(NodeContext node) implements Models {
     @Override
     public String pin(String model) {
         return find(model)
-                .orElseThrow(() -> new Refusal(Spelling.unknown("model", model, List.of())))
+                .orElseThrow(() -> new Refusal(NOT_FOUND, Spelling.unknown("model", model, List.of())))
                 .toString();
     }
 
@@ -96,20 +100,22 @@ record ModelStore(NodeContext node) implements Models {
         return node.services()
                 .use(ObjectSource.class)
                 .find(Buckets.SYSTEM, key(model, file))
-                .orElseThrow(() -> new Refusal("Model \"" + model + "\" was deleted."));
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "Model \"" + model + "\" was deleted."));
     }
 
     void requireCapacity(ModelName model) {
         if (model.version() != 0) {
-            throw new Refusal("A new model gets the next version: leave out @" + model.version() + ".");
+            throw new Refusal(INVALID, "A new model gets the next version: leave out @" + model.version() + ".");
         }
         int versions = versions(model).size();
         if (versions >= VERSIONS_MAX || (versions == 0 && names().count() >= MODELS_MAX)) {
-            throw new Refusal("A cluster has at most " + MODELS_MAX + " models with " + VERSIONS_MAX
-                    + " versions each: delete some.");
+            throw new Refusal(
+                    REFUSED,
+                    "A cluster has at most " + MODELS_MAX + " models with " + VERSIONS_MAX
+                            + " versions each: delete some.");
         }
         node.diskAlarm().refusal().ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(REFUSED, reason);
         });
     }
 

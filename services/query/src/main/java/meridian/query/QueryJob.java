@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,7 +119,7 @@ final class QueryJob {
             return pollElsewhere(remote);
         }
         if (error.isDone()) {
-            throw new Refusal(error.join());
+            throw new Refusal(REFUSED, error.join());
         }
         return hasResult ? nextPart() : new QueryApi.Status(id, stage, "", false);
     }
@@ -153,6 +155,7 @@ final class QueryJob {
                 : Base64.getDecoder().decode(remote.last().data());
         Refusal.unless(
                 json.length <= DESCRIPTION_BYTES_MAX,
+                REFUSED,
                 "The names of its columns and classes exceed " + Formats.bytes(DESCRIPTION_BYTES_MAX) + ".");
         return Json.decode(json, type);
     }

@@ -1,5 +1,8 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +87,7 @@ final class QueryJobs implements AutoCloseable {
      */
     String submit(Request request, Task task, Set<String> resources, Consumer<QueryJob> afterwards) {
         if (config.workersMax() == 0) {
-            throw new Refusal("This node runs no queries: see query.workers-max.");
+            throw new Refusal(NOT_FOUND, "This node runs no queries: see query.workers-max.");
         }
         node.services()
                 .use(WorkerPackage.class)
@@ -93,7 +96,7 @@ final class QueryJobs implements AutoCloseable {
         job.access.resources().addAll(resources);
         synchronized (this) {
             if (closed || open.size() >= JOBS_MAX || ofSameUser(open.values(), job) >= JOBS_PER_USER) {
-                throw new Refusal("Too many queries are open; try again.");
+                throw new Refusal(BUSY, "Too many queries are open; try again.");
             }
             open.put(job.id, job);
             queued.add(job);
@@ -113,8 +116,8 @@ final class QueryJobs implements AutoCloseable {
 
     QueryApi.Status poll(Request request, String id) {
         QueryJob job = find(request, id)
-                .orElseThrow(() ->
-                        new Refusal("This node does not know the query; it was canceled, or the node was restarted."));
+                .orElseThrow(() -> new Refusal(
+                        NOT_FOUND, "This node does not know the query; it was canceled, or the node was restarted."));
         boolean over = true;
         try {
             QueryApi.Status status = job.poll(remote);

@@ -1,5 +1,8 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,7 +73,7 @@ final class QueryOperations {
 
     private static String limited(String sql) {
         if (sql.length() > CatalogKinds.SQL_LENGTH_MAX) {
-            throw new Refusal("A query has at most " + CatalogKinds.SQL_LENGTH_MAX + " characters.");
+            throw new Refusal(INVALID, "A query has at most " + CatalogKinds.SQL_LENGTH_MAX + " characters.");
         }
         return sql;
     }
@@ -109,7 +112,8 @@ final class QueryOperations {
         request.require(ModelName.KIND, needed, model.name());
         List<ModelName> versions = sources.models().versions(model);
         if (versions.isEmpty()) {
-            throw new Refusal(Spelling.unknown("model", name, sources.models().names(request.user())));
+            throw new Refusal(
+                    NOT_FOUND, Spelling.unknown("model", name, sources.models().names(request.user())));
         }
         return versions;
     }

@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
@@ -13,7 +15,7 @@ import meridian.analysis.QueryWorkerApi;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.component.Topics;
 import meridian.server.Json;
 import meridian.server.Refusal;
@@ -66,6 +68,7 @@ record RecordWriter(Disk.Appender out, Runnable check) {
             empty = page.remaining().equals(remaining) ? empty + 1 : 0;
             if (empty > EMPTY_READS_MAX) {
                 throw new Refusal(
+                        UNAVAILABLE,
                         "The partitions " + remaining.keySet() + " of topic \"" + topic + "\" are unavailable.");
             }
             remaining = page.remaining();
@@ -104,7 +107,7 @@ record RecordWriter(Disk.Appender out, Runnable check) {
         if (store.hasLog()) {
             return new LocalFeedStore(store).read(new FeedStore.Query("", FeedStore.Kind.BY_KEY, range, revision));
         }
-        Result.Read read = HttpException.unless(store.read(RangeQuery.of(range).withLimit(REGISTERS_PER_PAGE)))
+        Result.Read read = StoreReplies.await(store.read(RangeQuery.of(range).withLimit(REGISTERS_PER_PAGE)))
                 .value();
         return new FeedStore.Page(
                 read.keyValues().stream()

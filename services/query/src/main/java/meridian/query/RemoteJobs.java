@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,6 +92,7 @@ final class RemoteJobs {
                 .exceptionally(e -> new Response(null, "The query failed on " + on + ": " + Tasks.messageOf(e), null))
                 .join();
         job.access.requireServable(Objects.requireNonNullElse(response.resources, Set.<String>of()).stream());
-        return new Handle(on, Optional.ofNullable(response.status).orElseThrow(() -> new Refusal(response.error)));
+        return new Handle(
+                on, Optional.ofNullable(response.status).orElseThrow(() -> new Refusal(REFUSED, response.error)));
     }
 }

@@ -1,5 +1,8 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,10 +124,10 @@ final class SourceAccess implements AutoCloseable {
                         Residency.ANYWHERE,
                         (one, other) -> one.intersect(other)
                                 .orElseThrow(() -> new Refusal(
-                                        "The residencies of the query's sources have no region in common.")));
+                                        REFUSED, "The residencies of the query's sources have no region in common.")));
         if (!common.allows(node.cluster().self())) {
             elsewhere = Optional.of(common);
-            throw new Refusal("Its sources must stay in " + common.describe() + ": use a node there.");
+            throw new Refusal(REFUSED, "Its sources must stay in " + common.describe() + ": use a node there.");
         }
     }
 
@@ -171,12 +174,13 @@ final class SourceAccess implements AutoCloseable {
     }
 
     private Refusal missing(Reference reference, String what) {
-        return new Refusal("There is no " + what + "." + sources.suggestion(user(reference), reference.name()));
+        return new Refusal(
+                NOT_FOUND, "There is no " + what + "." + sources.suggestion(user(reference), reference.name()));
     }
 
     private void requireRunning() {
         if (failed.getAsBoolean()) {
-            throw new Refusal("The query has ended.");
+            throw new Refusal(REFUSED, "The query has ended.");
         }
     }
 
@@ -184,7 +188,7 @@ final class SourceAccess implements AutoCloseable {
         String name = reference.name();
         require(reference, read(Catalog.VIEW, name));
         if (reference.via().contains(name) || reference.via().size() >= VIEW_DEPTH_MAX) {
-            throw new Refusal("Views are nested in a cycle, or more than " + VIEW_DEPTH_MAX + " deep.");
+            throw new Refusal(REFUSED, "Views are nested in a cycle, or more than " + VIEW_DEPTH_MAX + " deep.");
         }
         QueryApi.View view = views.computeIfAbsent(
                 name, _ -> sources.views().find(name).orElseThrow(() -> missing(reference, "view \"" + name + "\"")));
@@ -234,8 +238,10 @@ final class SourceAccess implements AutoCloseable {
         requireResident(Stream.of(buckets.resourceOf(url.root(), url.prefix())));
         List<String> keys = buckets.list(url.root(), url.prefix(), "", OBJECTS_MAX + 1);
         if (keys.size() > OBJECTS_MAX) {
-            throw new Refusal("More than " + OBJECTS_MAX + " objects begin with " + url.with(url.prefix())
-                    + ": use a longer prefix.");
+            throw new Refusal(
+                    REFUSED,
+                    "More than " + OBJECTS_MAX + " objects begin with " + url.with(url.prefix())
+                            + ": use a longer prefix.");
         }
         String[] matching = keys.stream()
                 .takeWhile(_ -> !failed.getAsBoolean())
@@ -262,7 +268,7 @@ final class SourceAccess implements AutoCloseable {
                                 "Permission denied: only the user who has trained a model may read its training data."));
             }
             return cached(Buckets.SYSTEM, ModelStore.key(model, QueryWorkerApi.TRAINING_DATA))
-                    .orElseThrow(() -> new Refusal("An imported model has no training data."));
+                    .orElseThrow(() -> new Refusal(REFUSED, "An imported model has no training data."));
         }
         require(reference, read(Sources.kindOf(url.root()), url.root() + "/" + url.path()));
         return cached(url.root(), url.path()).orElseThrow(() -> missing(reference, "object at " + reference.name()));
@@ -271,7 +277,7 @@ final class SourceAccess implements AutoCloseable {
     private String[] telemetry(QueryWorkerApi.Export table) {
         Telemetry telemetry = node.services()
                 .find(Telemetry.class)
-                .orElseThrow(() -> new Refusal("This node has no telemetry: see telemetry.startup."));
+                .orElseThrow(() -> new Refusal(REFUSED, "This node has no telemetry: see telemetry.startup."));
         Reference reference = table.source();
         Map<String, Permission> readable = telemetry.readable(user(reference));
         if (readable.isEmpty()) {
@@ -292,7 +298,7 @@ final class SourceAccess implements AutoCloseable {
 
     private String model(Reference reference) {
         return cached(Buckets.SYSTEM, ModelStore.key(pin(reference, reference.name()), QueryWorkerApi.MODEL_FILE))
-                .orElseThrow(() -> new Refusal("The model was deleted."));
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "The model was deleted."));
     }
 
     private ModelName pin(Reference reference, String name) {
@@ -300,6 +306,7 @@ final class SourceAccess implements AutoCloseable {
         return sources.models()
                 .find(name)
                 .orElseThrow(() -> new Refusal(
+                        NOT_FOUND,
                         Spelling.unknown("model", name, sources.models().names(user(reference)))));
     }
 

@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -19,6 +21,7 @@ record SourceUrl(String scheme, String root, String path) {
         Matcher parts = SYNTAX.matcher(url);
         if (!parts.matches()) {
             throw new Refusal(
+                    INVALID,
                     "Expected s3://BUCKET/PATH, topic://NAME, keys://SPACE/PREFIX, jdbc://CONNECTION/TABLE or model://NAME.");
         }
         return parts.group(1) == null

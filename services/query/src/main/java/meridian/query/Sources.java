@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -36,7 +38,7 @@ record Sources(
     Topics topics() {
         return node.services()
                 .find(Topics.class)
-                .orElseThrow(() -> new Refusal("This node runs no Kafka broker: see kafka.startup."));
+                .orElseThrow(() -> new Refusal(REFUSED, "This node runs no Kafka broker: see kafka.startup."));
     }
 
     Buckets buckets() {

@@ -1,5 +1,7 @@
 package meridian.query;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +76,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         }
         if (!error.isEmpty()) {
             next.error.complete(error);
-            throw new Refusal(error);
+            throw new Refusal(REFUSED, error);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.server.Json;
 import meridian.spaces.OpenSpaces;
 import meridian.store.Operation;
@@ -88,7 +88,7 @@ class SourcesTest {
         commands.done("kv put other 1 --space " + name);
         Store store = new OpenSpaces(node.cluster.node(0)).find(name).orElseThrow();
         IntStream.range(0, 1100)
-                .forEach(n -> HttpException.unless(
+                .forEach(n -> StoreReplies.await(
                         store.transact(Transaction.of(Operation.Put.of(Bytes.utf8("n/" + n), Bytes.utf8("2"))))));
         assertThat(node.rows("select count(distinct _key), sum(_value::int) from 'keys://" + name + "/n/'"))
                 .containsExactly("1100,2200");

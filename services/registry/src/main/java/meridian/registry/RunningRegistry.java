@@ -1,5 +1,7 @@
 package meridian.registry;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
@@ -262,7 +264,7 @@ final class RunningRegistry implements RunningComponent {
 
     @Override
     public List<ResourceImpact> regionImpact() {
-        Refusal.unless(replica.isLoaded(), "The catalog is not loaded yet.");
+        Refusal.unless(replica.isLoaded(), UNAVAILABLE, "The catalog is not loaded yet.");
         if (!replica.isInUse()) {
             return List.of();
         }

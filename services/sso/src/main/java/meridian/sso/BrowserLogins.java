@@ -9,7 +9,6 @@ import meridian.base.Poll;
 import meridian.base.Randomness;
 import meridian.command.SavedLogin;
 import meridian.component.ConsoleSession;
-import meridian.component.HttpException;
 import meridian.component.SingleSignOn;
 import meridian.component.SingleSignOn.Browser;
 import meridian.component.SingleSignOn.Redirect;
@@ -47,7 +46,7 @@ record BrowserLogins(Logins logins, Sessions sessions, Randomness randomness) im
     }
 
     AdminResponse completeConsole(AdminRequest request) {
-        JsonNode body = HttpException.requireJson(request);
+        JsonNode body = request.json();
         LoginAttempt attempt = LoginAttempt.decode(body.path("attempt").asText(), consoleCallback(request));
         SavedLogin login = logins.complete(attempt, body.path("query").asText(), request.from(), sessions::open);
         ConsoleSession session = ConsoleSession.of(login.token(), request, randomness);

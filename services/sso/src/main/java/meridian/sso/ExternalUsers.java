@@ -1,13 +1,15 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Optional;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
-import meridian.server.AdminResponse;
+import meridian.component.StoreReplies;
 import meridian.server.Refusal;
 
 /** Changes the users and the tokens that come from identity providers. They are ordinary ones, so every protocol accepts and revokes them. */
@@ -23,7 +25,7 @@ record ExternalUsers(NodeContext node, SsoConfig config) {
     }
 
     void requireAccessControl() {
-        Refusal.unless(state().enabled(), "Access control is off, so there is nothing to log in to.");
+        Refusal.unless(state().enabled(), REFUSED, "Access control is off, so there is nothing to log in to.");
     }
 
     /** Refuses a name that belongs to a local user or to another person. */
@@ -41,6 +43,7 @@ record ExternalUsers(NodeContext node, SsoConfig config) {
         Optional<Access.User> current = state().user(identity.user());
         Refusal.unless(
                 current.isPresent() || count() < config.usersMax(),
+                REFUSED,
                 "The cluster has reached sso.users-max: root has to delete users.");
         if (current.isEmpty()) {
             store(identity);
@@ -59,7 +62,7 @@ record ExternalUsers(NodeContext node, SsoConfig config) {
     }
 
     private void store(Identity identity) {
-        HttpException.unless(node.store()
+        StoreReplies.await(node.store()
                 .accounts()
                 .change(new AccessChange.SetExternalUser(identity.user(), identity.owner(), identity.roles())));
     }
@@ -68,7 +71,7 @@ record ExternalUsers(NodeContext node, SsoConfig config) {
         // A time to live of zero would mean that it never expires.
         Duration life = Duration.ofMillis(
                 Math.max(1, expiresMillis - node.environment().clock().unixMillis()));
-        return HttpException.unless(node.store().accounts().createToken(user, title, life))
+        return StoreReplies.await(node.store().accounts().createToken(user, title, life))
                 .value();
     }
 
@@ -94,9 +97,9 @@ record ExternalUsers(NodeContext node, SsoConfig config) {
 
     private void changeIfPresent(AccessChange change) {
         try {
-            HttpException.unless(node.store().accounts().change(change));
-        } catch (HttpException e) {
-            if (e.status() != AdminResponse.NOT_FOUND) {
+            StoreReplies.await(node.store().accounts().change(change));
+        } catch (Refusal e) {
+            if (e.code() != NOT_FOUND) {
                 throw e;
             }
         }

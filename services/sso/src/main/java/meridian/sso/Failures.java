@@ -1,5 +1,8 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import meridian.command.Text;
 import meridian.server.Refusal;
 
@@ -11,7 +14,7 @@ final class Failures {
     private Failures() {}
 
     static Refusal denied(String message) {
-        return new Refusal(Refusal.Code.PERMISSION_DENIED, brief(message));
+        return new Refusal(PERMISSION_DENIED, brief(message));
     }
 
     static void denyUnless(boolean condition, String message) {
@@ -21,8 +24,7 @@ final class Failures {
     }
 
     static Refusal unavailable(String provider, String reason) {
-        return new Refusal(
-                Refusal.Code.UNAVAILABLE, brief("The identity provider " + provider + " is unavailable: " + reason));
+        return new Refusal(UNAVAILABLE, brief("The identity provider " + provider + " is unavailable: " + reason));
     }
 
     private static String brief(String message) {

@@ -1,5 +1,7 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,8 +56,7 @@ final class LoginLimits {
                 || Collections.frequency(inProgress, client) >= IN_PROGRESS_MAX / SHARES
                 || ofEach.take(client.prefix(), ticker.nanos()) > 0
                 || !ofAll.allows(ticker.nanos())) {
-            throw new Refusal(
-                    Refusal.Code.BUSY, "There are too many logins (sso.logins-per-minute): try again in a minute.");
+            throw new Refusal(BUSY, "There are too many logins (sso.logins-per-minute): try again in a minute.");
         }
         inProgress.add(client);
     }

@@ -1,5 +1,8 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import io.micrometer.core.instrument.Counter;
 import java.util.Collections;
 import java.util.Map;
@@ -11,7 +14,6 @@ import meridian.access.ApiToken;
 import meridian.access.AuditEntry;
 import meridian.base.LruMap;
 import meridian.cluster.SystemState;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -123,10 +125,14 @@ final class Logins {
     private <T> T audited(String provider, String from, Supplier<T> login) {
         try {
             return login.get();
-        } catch (Refusal | HttpException | SystemState.Unavailable e) {
+        } catch (Refusal | SystemState.Unavailable e) {
             record(new AuditEntry(
                     "", from, AuditEntry.LOGIN, provider, AuditEntry.Outcome.REFUSED, Tasks.messageOf(e)));
-            throw e instanceof Refusal refusal ? refusal : new Refusal(Refusal.Code.UNAVAILABLE, Tasks.messageOf(e));
+            // A login can always be repeated.
+            if (e instanceof Refusal refusal && refusal.code() != UNKNOWN_OUTCOME) {
+                throw refusal;
+            }
+            throw new Refusal(UNAVAILABLE, Tasks.messageOf(e), e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
 import com.nimbusds.oauth2.sdk.AuthorizationGrant;
@@ -73,8 +75,10 @@ record OidcClient(Provider provider) {
 
     private URI endpoint(String field) {
         return provider.endpoint(field)
-                .orElseThrow(() -> new Refusal("The identity provider " + provider.name()
-                        + " does not support this login: it has no " + field + "."));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "The identity provider " + provider.name() + " does not support this login: it has no " + field
+                                + "."));
     }
 
     private Scope scope() {

@@ -1,5 +1,8 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
@@ -122,7 +125,7 @@ final class Provider implements HTTPRequestSender, AutoCloseable {
             JsonNode discovery = spec.jwks().isEmpty() ? discover() : Json.object();
             JWKSet keys = JWKSet.parse(
                     spec.jwks().isEmpty() ? get(discovery.path("jwks_uri").asText()) : spec.jwks());
-            Refusal.unless(!keys.toPublicJWKSet().isEmpty(), "it has no public key");
+            Refusal.unless(!keys.toPublicJWKSet().isEmpty(), REFUSED, "it has no public key");
             metadata = new Metadata(
                     discovery, keys.toPublicJWKSet(), environment.ticker().nanos());
             error = Optional.empty();
@@ -138,13 +141,14 @@ final class Provider implements HTTPRequestSender, AutoCloseable {
                 Json.read(get(HttpCall.resolve(URI.create(spec.issuer()), "/.well-known/openid-configuration")));
         Refusal.unless(
                 discovery.path("issuer").asText().equals(spec.issuer()),
+                REFUSED,
                 "its discovery document names the issuer " + discovery.path("issuer"));
         return discovery;
     }
 
     private String get(String url) throws IOException {
         HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, URI.create(url)));
-        Refusal.unless(response.indicatesSuccess(), url + " responds with status " + response.getStatusCode());
+        Refusal.unless(response.indicatesSuccess(), REFUSED, url + " responds with status " + response.getStatusCode());
         return response.getBody();
     }
 
@@ -176,7 +180,7 @@ final class Provider implements HTTPRequestSender, AutoCloseable {
         if (!token.hasKeyIn(metadata().keys)) {
             // This is no denial, which would end a session whose key is only too new.
             throw new Refusal(
-                    Refusal.Code.UNAVAILABLE,
+                    UNAVAILABLE,
                     "The identity provider " + name + " has no key with the token's id. If the key is new, try again.");
         }
         return token.verify(metadata().keys, spec.issuer(), audience, environment.clock());

@@ -1,5 +1,7 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +115,7 @@ final class Providers implements Resource<ProviderSpec, ProviderKind.Status>, Au
     public void check(Request request, Change<ProviderSpec> change) {
         ProviderSpec wanted = change.wanted();
         missingRole(wanted).ifPresent(problem -> {
-            throw new Refusal(problem);
+            throw new Refusal(REFUSED, problem);
         });
         row("").below()
                 .forEach(
@@ -122,6 +124,7 @@ final class Providers implements Resource<ProviderSpec, ProviderKind.Status>, Au
                                         || wanted.audience().isEmpty()
                                         || !other.issuer().equals(wanted.issuer())
                                         || !other.audience().equals(wanted.audience()),
+                                REFUSED,
                                 "Provider " + name
                                         + " has the same issuer and audience: add the rules there, or choose another audience."));
         // The rules must stay changeable while the provider is down.
@@ -132,7 +135,7 @@ final class Providers implements Resource<ProviderSpec, ProviderKind.Status>, Au
             try (Provider probe = new Provider(change.name(), wanted, config, node.environment())) {
                 probe.refresh();
                 probe.error().ifPresent(error -> {
-                    throw new Refusal("Failed to get the keys of " + wanted.issuer() + ": " + error);
+                    throw new Refusal(REFUSED, "Failed to get the keys of " + wanted.issuer() + ": " + error);
                 });
             }
         }

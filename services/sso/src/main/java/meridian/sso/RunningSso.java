@@ -1,5 +1,7 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,12 +17,10 @@ import meridian.access.Caller;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.cluster.StateFollower;
-import meridian.command.ApiError;
 import meridian.command.SavedLogin;
 import meridian.component.AdminAuth;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
@@ -144,7 +144,7 @@ final class RunningSso implements RunningComponent, SingleSignOn {
                     .filter(each -> each.identity().user().equals(user))
                     .toList();
             if (open.isEmpty()) {
-                throw new Refusal(Refusal.Code.NOT_FOUND, "User " + user + " has no session.");
+                throw new Refusal(NOT_FOUND, "User " + user + " has no session.");
             }
             open.forEach(each -> sessions.end(each.id(), request.from(), "An administrator has ended it."));
             return true;
@@ -170,8 +170,7 @@ final class RunningSso implements RunningComponent, SingleSignOn {
             try {
                 return handler.respond(request).with("cache-control", "no-store");
             } catch (Refusal | IllegalArgumentException e) {
-                ApiError error = Api.errorOf(e);
-                return new HttpException(error.code().status(), error.message()).response();
+                return Api.errorOf(e).response();
             }
         };
     }

@@ -1,5 +1,7 @@
 package meridian.sso;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -140,7 +142,10 @@ final class Sessions implements StateFollower.Listener {
                 .sorted(Comparator.comparingLong(Session::createdMillis).reversed())
                 .skip(config.sessionsPerUserMax() - 1L)
                 .toList();
-        Refusal.unless(copy.size() - oldest.size() < config.sessionsMax(), "The cluster has reached sso.sessions-max.");
+        Refusal.unless(
+                copy.size() - oldest.size() < config.sessionsMax(),
+                REFUSED,
+                "The cluster has reached sso.sessions-max.");
         oldest.forEach(each -> end(each.id(), "", "The person has reached sso.sessions-per-user-max."));
     }
 

@@ -1,5 +1,7 @@
 package meridian.telemetry;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -213,7 +215,7 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
                         null,
                         null))
                 .onlyValue()
-                .orElseThrow(() -> new Refusal("the metric has no recent points in this region"));
+                .orElseThrow(() -> new Refusal(REFUSED, "the metric has no recent points in this region"));
     }
 
     @Override

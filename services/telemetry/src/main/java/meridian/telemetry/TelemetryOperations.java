@@ -1,5 +1,8 @@
 package meridian.telemetry;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,7 +89,7 @@ final class TelemetryOperations {
 
     private <R> R limited(Supplier<R> search) throws InterruptedException {
         if (!searches.tryAcquire(QUEUE_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new Refusal(Refusal.Code.BUSY, "Too many searches are running; try again.");
+            throw new Refusal(BUSY, "Too many searches are running; try again.");
         }
         try {
             return search.get();
@@ -102,7 +105,7 @@ final class TelemetryOperations {
                 Optional.of("Permission denied: a role must grant `read APPLICATION --on telemetry`.")
                         .filter(_ -> readable.isEmpty()));
         if (!id.matches("\\p{XDigit}{32}")) {
-            throw new Refusal(Refusal.Code.INVALID, "The id of a trace has 32 hexadecimal digits.");
+            throw new Refusal(INVALID, "The id of a trace has 32 hexadecimal digits.");
         }
         return limited(() -> searcher.trace(
                         readable.stream()

@@ -1,5 +1,6 @@
 package meridian.telemetry;
 
+import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +53,7 @@ class TelemetryContractTest extends ComponentContract {
                         "logs",
                         Observed.log(value),
                         token.stream().map(each -> "authorization: " + each).toArray(String[]::new));
-                Refusal.unless(response.startsWith("200"), response);
+                Refusal.unless(response.startsWith("200"), REFUSED, response);
                 await(0L, () -> status(node).details().path("waitingBytes").asLong());
             }
 
@@ -79,7 +80,7 @@ class TelemetryContractTest extends ComponentContract {
     @Override
     protected void writeRestricted(int node, String value) {
         String response = Observed.post(port(node), "logs", Observed.log(value), "meridian-application: shop");
-        Refusal.unless(response.startsWith("200"), response);
+        Refusal.unless(response.startsWith("200"), REFUSED, response);
         await(0L, () -> status(0).details().path("waitingBytes").asLong());
         await(
                 "the record",

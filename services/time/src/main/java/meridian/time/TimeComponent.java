@@ -1,5 +1,7 @@
 package meridian.time;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -102,9 +104,9 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         try {
             return Timekeeper.open(config.time, secrets, machine.clock(), machine.ticker(), machine.randomness());
         } catch (IllegalArgumentException e) {
-            throw new Refusal(e.getMessage() + ". Correct the configuration.");
+            throw new Refusal(REFUSED, e.getMessage() + ". Correct the configuration.", e);
         } catch (UncheckedIOException e) {
-            throw new Refusal(String.valueOf(e.getMessage()));
+            throw new Refusal(REFUSED, String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -1,5 +1,8 @@
 package meridian.zookeeper;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -70,7 +73,10 @@ record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFol
 
     @Override
     public boolean exists(String name) {
-        Refusal.unless(name.equals(NAME), "A cluster has one ZooKeeper, so it cannot be restored under another name.");
+        Refusal.unless(
+                name.equals(NAME),
+                INVALID,
+                "A cluster has one ZooKeeper, so it cannot be restored under another name.");
         return ensembles.current().isPresent();
     }
 
@@ -89,6 +95,7 @@ record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFol
                                         && now.membership().version() > 0
                                         && now.membership().voters().equals(ensembles.wantedVoters(now)))
                                 .isPresent()),
+                REFUSED,
                 "ZooKeeper did not start: see meridian status.");
     }
 }

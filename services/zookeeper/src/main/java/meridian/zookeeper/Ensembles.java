@@ -1,5 +1,7 @@
 package meridian.zookeeper;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -78,9 +80,10 @@ final class Ensembles {
                 .filter(each -> each.getKey().name().equals(survivor))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .orElseThrow(() -> new Refusal("No node of that name responds and has ZooKeeper."));
+                .orElseThrow(() -> new Refusal(REFUSED, "No node of that name responds and has ZooKeeper."));
         Refusal.unless(
                 found.hasData || all.values().stream().noneMatch(Candidate::hasData),
+                REFUSED,
                 survivor + " has no snapshot, but other nodes have.");
         node.state()
                 .update(txn -> row.put(

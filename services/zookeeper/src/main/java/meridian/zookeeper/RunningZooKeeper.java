@@ -1,5 +1,8 @@
 package meridian.zookeeper;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -132,8 +135,8 @@ final class RunningZooKeeper implements RunningComponent {
         start();
         try {
             return serving.get(timeout.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException _) {
-            throw new Refusal("ZooKeeper does not serve on " + self + ": see meridian status.");
+        } catch (ExecutionException | TimeoutException e) {
+            throw new Refusal(UNAVAILABLE, "ZooKeeper does not serve on " + self + ": see meridian status.", e);
         }
     }
 
@@ -302,6 +305,7 @@ final class RunningZooKeeper implements RunningComponent {
                         .current()
                         .filter(ensemble -> ensemble.servers().keySet().equals(Set.of(member.name())))
                         .isEmpty(),
+                REFUSED,
                 "it has the only ZooKeeper server");
     }
 

@@ -1,5 +1,7 @@
 package meridian.zookeeper;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,8 +147,11 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
                             Duration.ofMinutes(1))
                     .get();
         } catch (ExecutionException e) {
-            throw new Refusal(Objects.requireNonNullElse(
-                    Objects.requireNonNull(e.getCause()).getMessage(), "ZooKeeper did not respond."));
+            throw new Refusal(
+                    REFUSED,
+                    Objects.requireNonNullElse(
+                            Objects.requireNonNull(e.getCause()).getMessage(), "ZooKeeper did not respond."),
+                    e);
         }
     }
 

@@ -38,7 +38,7 @@ import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
 import meridian.component.BackupSource;
 import meridian.component.Component;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.s3.StorageLocation;
 import meridian.server.Tasks;
 import meridian.spaces.OpenSpaces;
@@ -117,7 +117,7 @@ class ShardBackupTest {
                 .<Operation>map(key -> Operation.Put.of(
                         Bytes.utf8(key), Bytes.wrap(Machine.randomness().nextBytes(VALUE_BYTES))))
                 .toList();
-        return HttpException.unless(store.transact(new Transaction(List.of(), puts, List.of())))
+        return StoreReplies.await(store.transact(new Transaction(List.of(), puts, List.of())))
                 .header()
                 .revision();
     }
@@ -131,7 +131,7 @@ class ShardBackupTest {
     }
 
     private static List<KeyValue> all(Store store) {
-        return HttpException.unless(store.read(RangeQuery.of(KeyRange.ALL)))
+        return StoreReplies.await(store.read(RangeQuery.of(KeyRange.ALL)))
                 .value()
                 .keyValues();
     }

@@ -1,5 +1,7 @@
 package meridian.pipeline;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.server.Refusal;
@@ -22,6 +24,7 @@ public record ModelName(String name, int version) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             throw new Refusal(
+                    INVALID,
                     "A model's name has up to 40 lower-case letters, digits, dashes and underscores, and an optional @VERSION.");
         }
         return new ModelName(parts.group(1), parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2)));

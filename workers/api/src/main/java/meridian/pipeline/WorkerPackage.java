@@ -1,5 +1,7 @@
 package meridian.pipeline;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,6 +20,7 @@ public record WorkerPackage(Disk disk, Path home) {
     public void requireInstalled(String node) {
         if (!isInstalled()) {
             throw new Refusal(
+                    REFUSED,
                     "The workers are not installed on " + node
                             + ". Unpack the package meridian-flow into its installation. In a clone of the repository, run `./meridian build --workers` and restart the nodes.");
         }

@@ -1,5 +1,7 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.List;
@@ -108,7 +110,7 @@ enum Algorithm {
                 .limit(CANDIDATES_MAX + 1)
                 .toList();
         if (all.isEmpty() || all.size() > CANDIDATES_MAX) {
-            throw new Refusal("A search needs 1 to " + CANDIDATES_MAX + " combinations of parameters.");
+            throw new Refusal(INVALID, "A search needs 1 to " + CANDIDATES_MAX + " combinations of parameters.");
         }
         return all;
     }
@@ -116,8 +118,10 @@ enum Algorithm {
     private static void requireKnown(String what, Collection<String> given, List<String> known) {
         for (String name : given) {
             if (!known.contains(name)) {
-                throw new Refusal("The " + what + " \"" + name + "\" does not apply; choose from "
-                        + String.join(", ", known) + ".");
+                throw new Refusal(
+                        INVALID,
+                        "The " + what + " \"" + name + "\" does not apply; choose from " + String.join(", ", known)
+                                + ".");
             }
         }
     }
@@ -139,7 +143,7 @@ enum Algorithm {
                     || value <= 0
                     || (counts && value != Math.rint(value))
                     || (name.equals("nu") && value >= 1)) {
-                throw new Refusal(value + " is not a valid value of the parameter \"" + name + "\".");
+                throw new Refusal(INVALID, value + " is not a valid value of the parameter \"" + name + "\".");
             }
             Map<String, Double> more = new TreeMap<>(parameters);
             more.put(name, value);

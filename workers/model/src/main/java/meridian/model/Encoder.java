@@ -1,5 +1,7 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +101,7 @@ record Encoder(List<Column> columns) {
                 default -> Double.parseDouble(text);
             };
         } catch (NumberFormatException _) {
-            throw new Refusal("The model's input \"" + column + "\" must be a number.");
+            throw new Refusal(INVALID, "The model's input \"" + column + "\" must be a number.");
         }
     }
 

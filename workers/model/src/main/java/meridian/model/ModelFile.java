@@ -1,5 +1,7 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,7 +89,7 @@ public final class ModelFile {
 
     private static void requireSize(long bytes) {
         if (bytes > BYTES_MAX) {
-            throw new Refusal("The model exceeds " + (BYTES_MAX >> 20) + " MiB.");
+            throw new Refusal(REFUSED, "The model exceeds " + (BYTES_MAX >> 20) + " MiB.");
         }
     }
 }

@@ -1,5 +1,8 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -57,12 +60,16 @@ public final class ModelSearch {
                         .toList();
 
         if (options.folds() < 2 || options.folds() > FOLDS_MAX || samples.size() < 2 * options.folds()) {
-            throw new Refusal("Cross-validation needs 2 to " + FOLDS_MAX
-                    + " folds, and two rows for each; the query returned " + samples.size() + ".");
+            throw new Refusal(
+                    INVALID,
+                    "Cross-validation needs 2 to " + FOLDS_MAX + " folds, and two rows for each; the query returned "
+                            + samples.size() + ".");
         }
         if (classes.size() == 1 || classes.size() > (type == ModelType.ANOMALY ? 2 : CLASSES_MAX)) {
-            throw new Refusal("The number of classes is " + classes.size() + "; it must be 2"
-                    + (type == ModelType.ANOMALY ? "." : " to " + CLASSES_MAX + "."));
+            throw new Refusal(
+                    INVALID,
+                    "The number of classes is " + classes.size() + "; it must be 2"
+                            + (type == ModelType.ANOMALY ? "." : " to " + CLASSES_MAX + "."));
         }
     }
 
@@ -71,6 +78,7 @@ public final class ModelSearch {
         if (type == ModelType.ANOMALY && classes.isEmpty()) {
             if (options.parameters().values().stream().anyMatch(values -> values.size() > 1)) {
                 throw new Refusal(
+                        INVALID,
                         "A search over the parameters of an anomaly detector needs a --target that marks known anomalies.");
             }
             grid = List.of(grid.getFirst());
@@ -120,7 +128,9 @@ public final class ModelSearch {
                     data);
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
             throw new Refusal(
-                    "Failed to train " + candidate + ", perhaps with too few distinct rows: " + e.getMessage());
+                    REFUSED,
+                    "Failed to train " + candidate + ", perhaps with too few distinct rows: " + e.getMessage(),
+                    e);
         }
     }
 

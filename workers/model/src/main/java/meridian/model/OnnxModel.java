@@ -1,5 +1,8 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import ai.onnx.proto.OnnxMl;
 import ai.onnxruntime.NodeInfo;
 import ai.onnxruntime.OnnxJavaType;
@@ -50,8 +53,8 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
                             .build();
             check(model);
             return model.toByteArray();
-        } catch (IOException _) {
-            throw new Refusal("The file is not in ONNX format.");
+        } catch (IOException e) {
+            throw new Refusal(INVALID, "The file is not in ONNX format.", e);
         }
     }
 
@@ -59,10 +62,10 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
         switch (field) {
             case OnnxMl.TensorProto tensor
             when tensor.getExternalDataCount() > 0 ->
-                throw new Refusal("ONNX models with external data are not allowed.");
+                throw new Refusal(INVALID, "ONNX models with external data are not allowed.");
             case OnnxMl.NodeProto node
             when !DOMAINS.contains(node.getDomain()) ->
-                throw new Refusal("Operators of the domain " + node.getDomain() + " are not allowed.");
+                throw new Refusal(INVALID, "Operators of the domain " + node.getDomain() + " are not allowed.");
             case Message message -> message.getAllFields().values().forEach(OnnxModel::check);
             case List<?> repeated -> repeated.forEach(OnnxModel::check);
             default -> {}
@@ -77,6 +80,7 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
         }
         Refusal.unless(
                 Runtime.version().feature() >= 22,
+                REFUSED,
                 "ONNX models need the environment variable ORT_DISABLE_TELEMETRY=1 in the processes of the Flink cluster.");
         Linker linker = Linker.nativeLinker();
         try (Arena arena = Arena.ofConfined()) {
@@ -104,8 +108,10 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
                         || tensor.getShape()[1] < 1
                         || tensor.getShape()[1] > WIDTH_MAX) {
                     session.close();
-                    throw new Refusal("The input \"" + input.getName()
-                            + "\" must have the shape [rows, columns], with up to " + WIDTH_MAX + " columns.");
+                    throw new Refusal(
+                            INVALID,
+                            "The input \"" + input.getName() + "\" must have the shape [rows, columns], with up to "
+                                    + WIDTH_MAX + " columns.");
                 }
                 tensors.put(input.getName(), tensor);
                 long width = tensor.getShape()[1];
@@ -117,7 +123,7 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
             }
             return new OnnxModel(session, tensors, inputs);
         } catch (OrtException e) {
-            throw new Refusal("Failed to load the ONNX model: " + e.getMessage());
+            throw new Refusal(REFUSED, "Failed to load the ONNX model: " + e.getMessage(), e);
         }
     }
 
@@ -138,7 +144,7 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
                 return result(outputs);
             }
         } catch (OrtException e) {
-            throw new Refusal("The ONNX model failed: " + e.getMessage());
+            throw new Refusal(REFUSED, "The ONNX model failed: " + e.getMessage(), e);
         } finally {
             OnnxValue.close(row);
         }
@@ -158,6 +164,7 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
                         case INT64 -> (long) Encoder.number(name, text);
                         default ->
                             throw new Refusal(
+                                    INVALID,
                                     "The input \"" + name + "\" must be of the type float, double, int64 or string.");
                     });
         }
@@ -168,7 +175,7 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
     private static Result result(OrtSession.Result outputs) throws OrtException {
         List<Object> last = flatten(outputs.get(outputs.size() - 1).getValue());
         if (last.isEmpty() || !(last.getFirst() instanceof Number)) {
-            throw new Refusal("The last output of the ONNX model must be numeric.");
+            throw new Refusal(INVALID, "The last output of the ONNX model must be numeric.");
         }
         List<Double> scores =
                 last.stream().map(each -> ((Number) each).doubleValue()).toList();

@@ -1,5 +1,7 @@
 package meridian.model;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -39,8 +41,10 @@ public interface Scorer extends AutoCloseable {
 
     default void requireArguments(String name, int count) {
         if (count != inputs().size()) {
-            throw new Refusal("Model \"" + name + "\" takes " + inputs().size() + " values, not " + count + ": "
-                    + inputs().stream().map(ModelCard.Input::name).collect(Collectors.joining(", ")) + ".");
+            throw new Refusal(
+                    INVALID,
+                    "Model \"" + name + "\" takes " + inputs().size() + " values, not " + count + ": "
+                            + inputs().stream().map(ModelCard.Input::name).collect(Collectors.joining(", ")) + ".");
         }
     }
 

@@ -1,5 +1,8 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,13 +71,16 @@ final class JdbcTable {
                     throw e;
                 }
                 database.jdbc().rollback();
-                throw new Refusal(Spelling.unknown(
-                        "table",
-                        table.substring(table.indexOf('.') + 1),
-                        database.execute("SELECT table_name FROM (" + TABLES + ") t")));
+                throw new Refusal(
+                        NOT_FOUND,
+                        Spelling.unknown(
+                                "table",
+                                table.substring(table.indexOf('.') + 1),
+                                database.execute("SELECT table_name FROM (" + TABLES + ") t")),
+                        e);
             }
         } catch (SQLException | IOException e) {
-            throw new Refusal("Failed to read " + url + ": " + e.getMessage());
+            throw new Refusal(REFUSED, "Failed to read " + url + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -97,6 +99,7 @@ final class ObjectTable {
                 .toList();
         if (readers.size() > 1 || readers.getFirst().isEmpty()) {
             throw new Refusal(
+                    REFUSED,
                     "The objects' names do not show one format. Use a pattern such as **/*.csv, or read_parquet, read_csv or read_json.");
         }
         return readers.getFirst();

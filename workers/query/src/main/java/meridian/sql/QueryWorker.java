@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -65,10 +67,13 @@ public final class QueryWorker {
                     .get();
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNull(e.getCause());
-            throw new Refusal(context.withSourceNames(
-                    cause instanceof Refusal || cause instanceof SqlError
-                            ? String.valueOf(cause.getMessage())
-                            : cause.toString()));
+            throw new Refusal(
+                    REFUSED,
+                    context.withSourceNames(
+                            cause instanceof Refusal || cause instanceof SqlError
+                                    ? String.valueOf(cause.getMessage())
+                                    : cause.toString()),
+                    e);
         } finally {
             current = null;
             thread.execute(session::close);

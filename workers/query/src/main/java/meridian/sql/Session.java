@@ -1,5 +1,8 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,7 +123,7 @@ final class Session implements AutoCloseable {
         String name = use.name();
         UserQuery.TableUse earlier = defined.get(name);
         if (earlier != null && !earlier.name().equals(name)) {
-            throw new Refusal("A query cannot use sources whose names differ only in case.");
+            throw new Refusal(INVALID, "A query cannot use sources whose names differ only in case.");
         }
         if (earlier != null && earlier.filter().equals(Filter.NONE)) {
             return;
@@ -154,7 +157,7 @@ final class Session implements AutoCloseable {
                 TelemetryTable.queriedAs(name)
                         .map(each -> telemetry(each, exports.telemetry()))
                         .orElseGet(() -> view(source));
-            default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
+            default -> throw new Refusal(INVALID, "Only URLs with s3, topic, keys, jdbc or model are allowed.");
         };
         database.execute("CREATE OR REPLACE VIEW " + DuckDb.identifier(name) + " AS FROM " + table);
     }
@@ -195,8 +198,10 @@ final class Session implements AutoCloseable {
                 return name + ".result";
             }
         } catch (RuntimeException e) {
-            throw new Refusal("View \"" + reference.name() + "\" failed"
-                    + (view.showErrors() ? ": " + e.getMessage() : "; only its owner can see the error."));
+            throw new Refusal(
+                    REFUSED,
+                    "View \"" + reference.name() + "\" failed"
+                            + (view.showErrors() ? ": " + e.getMessage() : "; only its owner can see the error."));
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
@@ -57,19 +59,21 @@ public final class SqlError extends RuntimeException {
     Refusal in(String sql) {
         byte[] bytes = Bytes.utf8(sql).array();
         if (position < 0 || position > bytes.length) {
-            return new Refusal(String.valueOf(getMessage()));
+            return new Refusal(INVALID, String.valueOf(getMessage()));
         }
         String before = new String(bytes, 0, position, StandardCharsets.UTF_8);
         int start = before.lastIndexOf('\n') + 1;
         int column = before.length() - start;
         String line = sql.substring(start).lines().findFirst().orElse("").replace('\t', ' ');
         int from = Math.clamp(column - CONTEXT, 0, line.length());
-        return new Refusal("%s\nLine %d, column %d:\n  %s\n  %s^"
-                .formatted(
-                        getMessage(),
-                        before.chars().filter(c -> c == '\n').count() + 1,
-                        column + 1,
-                        line.substring(from, Math.min(line.length(), column + CONTEXT)),
-                        " ".repeat(column - from)));
+        return new Refusal(
+                INVALID,
+                "%s\nLine %d, column %d:\n  %s\n  %s^"
+                        .formatted(
+                                getMessage(),
+                                before.chars().filter(c -> c == '\n').count() + 1,
+                                column + 1,
+                                line.substring(from, Math.min(line.length(), column + CONTEXT)),
+                                " ".repeat(column - from)));
     }
 }

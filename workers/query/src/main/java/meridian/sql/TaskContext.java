@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +35,7 @@ final class TaskContext {
             return node.call(method, request).join();
         } catch (CompletionException e) {
             throw new Refusal(
-                    String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+                    REFUSED, String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()), e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +114,7 @@ final class TrainingData {
 
     private static void require(boolean condition, String error) {
         if (!condition) {
-            throw new Refusal(error);
+            throw new Refusal(REFUSED, error);
         }
     }
 }

@@ -1,5 +1,6 @@
 package meridian.sql;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -86,7 +87,7 @@ final class FakeNode implements AutoCloseable {
 
     private String fetch(QueryWorkerApi.Reference source) {
         if (source.name().contains("secret") && source.via().isEmpty()) {
-            throw new Refusal("Permission denied.");
+            throw new Refusal(PERMISSION_DENIED, "Permission denied.");
         }
         fetched.add(source.name());
         return Objects.requireNonNull(files.get(source.name())).toString();

@@ -1,5 +1,7 @@
 package meridian.cli.dev;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +108,7 @@ final class Seeding implements Component<Boolean> {
 
     /** Deletes what clients have stored, and creates the initial data again. */
     private AdminResponse reset(NodeContext node) {
-        Refusal.unless(!node.access().state().enabled(), "A reset needs access control to be off.");
+        Refusal.unless(!node.access().state().enabled(), REFUSED, "A reset needs access control to be off.");
         List<String> errors = plan.served().stream()
                 .map(each -> Tasks.supply(() -> {
                             each.protocol().reset(node);
@@ -120,7 +122,7 @@ final class Seeding implements Component<Boolean> {
                 .map(CompletableFuture::join)
                 .filter(error -> !error.isEmpty())
                 .toList();
-        Refusal.unless(errors.isEmpty(), "Failed to reset " + String.join("; ", errors));
+        Refusal.unless(errors.isEmpty(), REFUSED, "Failed to reset " + String.join("; ", errors));
         return AdminResponse.json(AdminResponse.OK, Map.of());
     }
 
@@ -134,7 +136,7 @@ final class Seeding implements Component<Boolean> {
         }
         String reason = served.protocol().name() + ": " + status.summary();
         if (status.state() == ComponentStatus.State.FAILED || status.state() == ComponentStatus.State.DISABLED) {
-            throw new Refusal("Failed to start " + reason);
+            throw new Refusal(REFUSED, "Failed to start " + reason);
         }
         return Optional.of(reason);
     }
@@ -143,7 +145,7 @@ final class Seeding implements Component<Boolean> {
         long begin = node.environment().ticker().nanos();
         for (Optional<String> reason = pending.get(); reason.isPresent(); reason = pending.get()) {
             if (done.isDone() || node.environment().ticker().since(begin).compareTo(TIMEOUT) > 0) {
-                throw new Refusal("Not ready after " + TIMEOUT.toSeconds() + " s: " + reason.get());
+                throw new Refusal(REFUSED, "Not ready after " + TIMEOUT.toSeconds() + " s: " + reason.get());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

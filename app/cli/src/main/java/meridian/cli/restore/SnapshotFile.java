@@ -1,5 +1,7 @@
 package meridian.cli.restore;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import meridian.base.Disk;
@@ -68,6 +70,7 @@ public record SnapshotFile(Disk disk, Path file) {
         UnaryOperator<String> described = id -> id.isEmpty() ? "is not encrypted" : "has data key " + id;
         Refusal.unless(
                 ofSnapshot.equals(ofTarget),
+                REFUSED,
                 "The snapshot " + described.apply(ofSnapshot) + ", but the target " + described.apply(ofTarget)
                         + ". Only `meridian backup restore` can change the encryption.");
     }

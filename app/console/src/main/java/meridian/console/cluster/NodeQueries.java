@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
-import meridian.component.HttpException;
+import meridian.server.Refusal;
 
 /**
  * Scatter-gather JSON queries to all nodes. Peers are mutually authenticated, so authorization happens on the node that
@@ -52,6 +52,6 @@ public final class NodeQueries {
 
     /** Queries all nodes on behalf of a page, whose request fails if the node stops meanwhile. */
     public Map<String, JsonNode> forPage(String about, ObjectNode details, Duration timeout) {
-        return HttpException.unlessStopping(() -> request(about, details, timeout));
+        return Refusal.unlessStopping(() -> request(about, details, timeout));
     }
 }

@@ -1,5 +1,10 @@
 package meridian.console.data;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,12 +21,13 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
-import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.spaces.OpenSpaces;
 import meridian.spaces.Spaces;
 import meridian.store.Accounts;
@@ -68,13 +74,13 @@ public final class KeysPage {
     private Store store(AdminRequest question, Caller caller) {
         String name = space(question);
         if (!node.access().authorizer(caller).hasAny(Spaces.kindOf(name))) {
-            throw HttpException.of(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
+            throw StoreReplies.refusal(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
         }
         node.residencies().strictRefusal(Spaces.id(name)).ifPresent(reason -> {
-            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+            throw new Refusal(PERMISSION_DENIED, reason);
         });
         return spaces.find(name)
-                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such space."))
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "There is no such space."))
                 .as(caller);
     }
 
@@ -85,10 +91,10 @@ public final class KeysPage {
                 .authorizer(caller)
                 .use(Spaces.kindOf(space(question)), Permission.Action.READ, range)
                 .ifPresent(problem -> {
-                    throw HttpException.of(new StoreError.AccessRefused(problem));
+                    throw StoreReplies.refusal(new StoreError.AccessRefused(problem));
                 });
         if (!store.hasLog()) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "A Paxos space has no watches.");
+            throw new Refusal(INVALID, "A Paxos space has no watches.");
         }
         return AdminResponse.events(new KeyEvents(store, range)::report);
     }
@@ -107,7 +113,7 @@ public final class KeysPage {
             return AdminResponse.json(
                     AdminResponse.OK, permitted(Caller.nameOf(caller), Spaces.kindOf(space(question)), prefix));
         }
-        Reply.Done<KeyBrowser.Listing> done = HttpException.unless(CompletableFuture.completedFuture(reply));
+        Reply.Done<KeyBrowser.Listing> done = StoreReplies.await(CompletableFuture.completedFuture(reply));
         return AdminResponse.json(
                 AdminResponse.OK, describe(done.value(), done.header().revision()));
     }
@@ -152,9 +158,9 @@ public final class KeysPage {
     private ObjectNode permitted(String user, String kind, Bytes prefix) {
         Accounts accounts = node.store().accounts();
         List<Bytes> begins = new ArrayList<>();
-        for (String role : HttpException.unless(accounts.rolesOf(user)).value()) {
+        for (String role : StoreReplies.await(accounts.rolesOf(user)).value()) {
             for (Permission each :
-                    HttpException.unless(accounts.permissionsOf(role)).value()) {
+                    StoreReplies.await(accounts.permissionsOf(role)).value()) {
                 if (each.kind().equals(kind)
                         && each.action() != Permission.Action.WRITE
                         && each.name().startsWith(prefix)
@@ -164,7 +170,7 @@ public final class KeysPage {
             }
         }
         if (begins.isEmpty()) {
-            throw new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow reading these keys.");
+            throw new Refusal(PERMISSION_DENIED, "Your roles do not allow reading these keys.");
         }
         ObjectNode page = Json.object().put("revision", "0").put("isPartial", true);
         page.putArray("keys");
@@ -176,11 +182,11 @@ public final class KeysPage {
     public AdminResponse show(AdminRequest question, Caller caller) {
         Bytes key = KeyJson.key(question);
         long revision = revision(question.parameter("revision").orElse(""));
-        Reply.Done<Result.Read> done = HttpException.unless(
+        Reply.Done<Result.Read> done = StoreReplies.await(
                 store(question, caller).read(RangeQuery.of(KeyRange.single(key)).at(revision)));
         KeyValue found = done.value().keyValues().stream()
                 .findFirst()
-                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such key."));
+                .orElseThrow(() -> new Refusal(NOT_FOUND, "There is no such key."));
         ObjectNode json = KeyJson.putValue(describe(found), found.value())
                 .put("size", found.value().length());
         if (found.lease() != 0) {
@@ -196,7 +202,7 @@ public final class KeysPage {
 
     public AdminResponse history(AdminRequest question, Caller caller) {
         int limit = Math.min(KeyJson.limit(question), VERSIONS_MAX);
-        KeyBrowser.History history = HttpException.unless(
+        KeyBrowser.History history = StoreReplies.await(
                         store(question, caller).browser().history(KeyJson.key(question), limit))
                 .value();
         ObjectNode page = Json.object().put("complete", history.isWhole());
@@ -224,7 +230,7 @@ public final class KeysPage {
     }
 
     public AdminResponse put(AdminRequest question, Caller caller) {
-        JsonNode request = HttpException.requireJson(question);
+        JsonNode request = question.json();
         Bytes key = KeyJson.key(request);
         long before = expected(request);
         // Keeps the key's lease.
@@ -239,7 +245,7 @@ public final class KeysPage {
     }
 
     public AdminResponse delete(AdminRequest question, Caller caller) {
-        JsonNode request = HttpException.requireJson(question);
+        JsonNode request = question.json();
         Bytes key = KeyJson.key(request);
         return change(
                 question,
@@ -253,16 +259,14 @@ public final class KeysPage {
     /** Compare-and-swap, to prevent lost updates. */
     private static long expected(JsonNode request) {
         if (!request.has("ifModRevision")) {
-            throw new HttpException(
-                    AdminResponse.BAD_REQUEST,
-                    "ifModRevision is required: the revision to change, or 0 for a new key.");
+            throw new Refusal(INVALID, "ifModRevision is required: the revision to change, or 0 for a new key.");
         }
         return revision(request.path("ifModRevision").asText());
     }
 
     private static long revision(String text) {
         if (!text.matches("\\d{0,18}")) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is not a revision.");
+            throw new Refusal(INVALID, "'" + text + "' is not a revision.");
         }
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }
@@ -271,10 +275,10 @@ public final class KeysPage {
             AdminRequest question, Caller caller, String action, Bytes key, long before, Operation operation) {
         Comparison unchanged = new Comparison(
                 KeyRange.single(key), Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, before, Bytes.EMPTY);
-        Reply.Done<Store.TransactionResult> done = HttpException.unless(
+        Reply.Done<Store.TransactionResult> done = StoreReplies.await(
                 store(question, caller).transact(new Transaction(List.of(unchanged), List.of(operation), List.of())));
         if (!done.value().succeeded()) {
-            throw new HttpException(AdminResponse.CONFLICT, "The key was modified concurrently.");
+            throw new Refusal(REFUSED, "The key was modified concurrently.");
         }
         if (audit.wantsWrites()) {
             audit.record(new AuditEntry(

@@ -1,5 +1,7 @@
 package meridian.console.history;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Clock;
 import meridian.component.Chart;
-import meridian.component.HttpException;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /** Cluster-wide charts: the queried node aggregates the samples of all nodes. */
 public record HistoryPage(History history, Clock clock) {
@@ -106,8 +108,8 @@ public record HistoryPage(History history, Clock clock) {
     private static long number(AdminRequest question, String name, long fallback) {
         try {
             return question.parameter(name).map(Long::parseLong).orElse(fallback);
-        } catch (NumberFormatException _) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, name + " is not a number.");
+        } catch (NumberFormatException e) {
+            throw new Refusal(INVALID, name + " is not a number.", e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.reflect.RecordComponent;
 import java.util.Comparator;
@@ -24,9 +26,9 @@ import meridian.cluster.ResidencyTable;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
 import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
+import meridian.component.StoreReplies;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
@@ -270,7 +272,7 @@ public final class Api {
 
     private static Refusal noRoute() {
         return new Refusal(
-                Refusal.Code.NOT_FOUND,
+                NOT_FOUND,
                 "This node has no such endpoint: see /api/v1/openapi.json for the methods and paths. If it is starting, or runs without the component for this, try another node.");
     }
 
@@ -282,9 +284,8 @@ public final class Api {
         }
         String message = Tasks.messageOf(failure);
         return switch (failure) {
-            case Refusal refusal -> new ApiError(refusal.code(), message);
-            case HttpException http -> http.error();
-            case NotPermitted denied -> HttpException.of(denied.error()).error();
+            case Refusal refusal -> ApiError.of(refusal);
+            case NotPermitted denied -> ApiError.of(StoreReplies.refusal(denied.error()));
             case InvalidConfigException invalid -> new ApiError(Refusal.Code.INVALID, message, invalid.problems());
             case IllegalArgumentException _ -> new ApiError(Refusal.Code.INVALID, message);
             default ->

@@ -1,5 +1,7 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -114,7 +116,7 @@ final class CallQuotas {
                         add(key, 0, -workBytes);
                         workBytes = 0;
                     } else {
-                        throw new Refusal(Refusal.Code.BUSY, refusal);
+                        throw new Refusal(BUSY, refusal);
                     }
                 }
             }
@@ -131,10 +133,10 @@ final class CallQuotas {
 
         private synchronized void admit(String key, long bytes, String refusal) {
             if (shares.getOrDefault(key, Usage.NONE).plus(1, bytes).exceeds(CALLS_MAX / SHARES, bytesMax / SHARES)) {
-                throw new Refusal(Refusal.Code.BUSY, refusal);
+                throw new Refusal(BUSY, refusal);
             }
             if (total.plus(1, bytes).exceeds(CALLS_MAX, bytesMax)) {
-                throw new Refusal(Refusal.Code.BUSY, "The node is busy: try again, or another node.");
+                throw new Refusal(BUSY, "The node is busy: try again, or another node.");
             }
             add(key, 1, bytes);
         }

@@ -1,5 +1,8 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +73,7 @@ public final class ClusterLocks {
         public void requireHeld() {
             Refusal.unless(
                     state.transact(txn -> row(name).get(txn).equals(Optional.of(self))),
+                    REFUSED,
                     "Another node has taken over the lock of " + name + ".");
         }
 
@@ -100,8 +104,7 @@ public final class ClusterLocks {
             }
         }
         if (!acquired) {
-            throw new Refusal(
-                    Refusal.Code.BUSY, "Another request is changing " + name + ": try again when it has ended.");
+            throw new Refusal(BUSY, "Another request is changing " + name + ": try again when it has ended.");
         }
         return lock;
     }

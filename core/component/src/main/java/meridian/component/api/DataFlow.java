@@ -1,5 +1,7 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.cluster.ResidencyTable;
@@ -25,7 +27,7 @@ public record DataFlow(String by, String from, String to) {
     /** Throws a refusal if the residencies forbid one of the flows. */
     public static void requireAllowed(Stream<DataFlow> flows, ResidencyTable table) {
         flows.flatMap(flow -> flow.refusal(table).stream()).findFirst().ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(REFUSED, reason);
         });
     }
 }

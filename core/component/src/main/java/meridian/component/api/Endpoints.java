@@ -6,8 +6,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import meridian.access.Authorizer;
 import meridian.command.ApiCall;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.server.AdminRequest;
 import meridian.server.Json;
 import meridian.server.Refusal;
@@ -52,7 +52,7 @@ public final class Endpoints {
     }
 
     static void catchUp(NodeContext node) {
-        HttpException.unless(node.group().catchUp());
+        StoreReplies.await(node.group().catchUp());
     }
 
     private <Q, R> void add(ApiCall<Q, R> call, Handler<Q, R> handler, Runnable first) {

@@ -1,5 +1,7 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -49,12 +51,13 @@ final class RequestBody {
             if ((body.isEmpty() ? Json.object() : JSON.readTree(body.toUtf8())) instanceof ObjectNode object) {
                 return object;
             }
-            throw new Refusal(Refusal.Code.INVALID, "The body of the request is not a JSON object.");
+            throw new Refusal(INVALID, "The body of the request is not a JSON object.");
         } catch (JsonProcessingException e) {
             throw new Refusal(
-                    Refusal.Code.INVALID,
+                    INVALID,
                     "The request cannot be read: "
-                            + e.getOriginalMessage().replaceFirst("(?s) \\((start marker|bound as).*", ""));
+                            + e.getOriginalMessage().replaceFirst("(?s) \\((start marker|bound as).*", ""),
+                    e);
         }
     }
 

@@ -1,5 +1,10 @@
 package meridian.component.api;
 
+import static meridian.server.Refusal.Code.ALREADY_EXISTS;
+import static meridian.server.Refusal.Code.CHANGED;
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Comparator;
@@ -168,7 +173,7 @@ public final class ResourceHandler<S, T> {
     private Optional<S> requireVersion(String name, AdminRequest http) {
         Optional<S> current = resource.find(name);
         if (current.isPresent() && http.header("if-none-match").isPresent()) {
-            throw new Refusal(Refusal.Code.ALREADY_EXISTS, "There is a " + kind.label(name) + " already.");
+            throw new Refusal(ALREADY_EXISTS, "There is a " + kind.label(name) + " already.");
         }
         http.header("if-match").map(tag -> tag.replace("\"", "")).ifPresent(tag -> {
             S spec = current.orElseThrow(() -> Refusal.notFound(kind.noun(), name));
@@ -176,8 +181,7 @@ public final class ResourceHandler<S, T> {
                     && !tag.equals(withResidency(kind.item(name, spec, null), residencyOf(name))
                             .version())) {
                 throw new Refusal(
-                        Refusal.Code.CHANGED,
-                        "The " + kind.label(name) + " was changed meanwhile: read it, and try again.");
+                        CHANGED, "The " + kind.label(name) + " was changed meanwhile: read it, and try again.");
             }
         });
         return current;
@@ -198,6 +202,7 @@ public final class ResourceHandler<S, T> {
                 kind.hasResidency() ? node.api().residencyOfApplicationWith(kind.id(name)) : Residency.ANYWHERE;
         Refusal.unless(
                 residency.isWithin(bound),
+                REFUSED,
                 "Its residency must be within that of its application: " + bound.describe() + ".");
         Change<S> change = new Change<>(
                 name,
@@ -213,7 +218,9 @@ public final class ResourceHandler<S, T> {
         if (current.isEmpty()) {
             resource.quota()
                     .ifPresent(quota -> Refusal.unless(
-                            quota.used() < quota.max(), "The " + kind.label(name) + " " + quota.exceeded() + "."));
+                            quota.used() < quota.max(),
+                            REFUSED,
+                            "The " + kind.label(name) + " " + quota.exceeded() + "."));
         }
         if (hasEffect(change)) {
             ResidencyTable next = withResidencyOf(change, node.residencies().table());
@@ -318,6 +325,7 @@ public final class ResourceHandler<S, T> {
                         isSame(current, change.current())
                                 && (request.user().isUnlimited()
                                         || change.residency().equals(residencyOf(change.name()))),
+                        REFUSED,
                         "It was changed meanwhile.");
                 var _ = execute(request, fresh);
                 var _ = await(change.name(), found -> isSame(found, Optional.of(change.wanted())));
@@ -407,8 +415,7 @@ public final class ResourceHandler<S, T> {
         AtomicReference<Optional<S>> found = new AtomicReference<>(Optional.empty());
         if (!Poll.until(VISIBLE_TIMEOUT, () -> expected.test(found.updateAndGet(_ -> resource.find(name))))) {
             throw new Refusal(
-                    Refusal.Code.UNKNOWN_OUTCOME,
-                    "The change was accepted, but the cluster has not confirmed it within a minute.");
+                    UNKNOWN_OUTCOME, "The change was accepted, but the cluster has not confirmed it within a minute.");
         }
         return Objects.requireNonNull(found.get());
     }

@@ -1,5 +1,8 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -14,16 +17,15 @@ import meridian.access.ApiToken;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.ResourceKinds;
 import meridian.component.SingleSignOn;
+import meridian.component.StoreReplies;
 import meridian.component.api.Declaration;
 import meridian.component.api.Denials;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Request;
 import meridian.component.api.TokenApi;
-import meridian.server.AdminResponse;
 import meridian.server.Refusal;
 import meridian.store.Accounts;
 import meridian.store.Reply;
@@ -70,8 +72,10 @@ public record AccessApi(NodeContext node) {
     /** Refuses a change that the user's next login would undo, or that would outlast the user's account at the provider. */
     void requireLocal(String user) {
         state().user(user).flatMap(Access.User::external).ifPresent(owner -> {
-            throw new Refusal("User " + user + " belongs to the identity provider " + owner.provider()
-                    + ". Its roles come from that provider's rules, and its credentials from `meridian login`.");
+            throw new Refusal(
+                    REFUSED,
+                    "User " + user + " belongs to the identity provider " + owner.provider()
+                            + ". Its roles come from that provider's rules, and its credentials from `meridian login`.");
         });
     }
 
@@ -87,14 +91,13 @@ public record AccessApi(NodeContext node) {
     /** Sends a request to the store, and audits a denial. */
     public <T> T call(Request request, String target, Function<Accounts, CompletableFuture<Reply<T>>> call) {
         try {
-            return HttpException.unless(
+            return StoreReplies.await(
                             call.apply(node.store().as(request.caller()).accounts()))
                     .value();
-        } catch (HttpException e) {
-            request.require(
-                    target,
-                    Optional.of("Permission denied. " + e.getMessage())
-                            .filter(_ -> e.status() == AdminResponse.FORBIDDEN));
+        } catch (Refusal e) {
+            if (e.code() == PERMISSION_DENIED) {
+                request.require(target, Optional.of("Permission denied. " + e.getMessage()));
+            }
             throw e;
         }
     }
@@ -162,7 +165,7 @@ public record AccessApi(NodeContext node) {
         }
         Set<RoleKind.Grant> before = Set.copyOf(current);
         wanted.stream().filter(each -> !before.contains(each)).forEach(each -> grant(request, role, each.permission()));
-        HttpException.unless(node.group().catchUp());
+        StoreReplies.await(node.group().catchUp());
         Set<RoleKind.Grant> kept = Set.copyOf(wanted);
         permissionsOf(role)
                 .filter(each -> before.contains(RoleKind.Grant.of(each)) && !kept.contains(RoleKind.Grant.of(each)))
@@ -195,7 +198,7 @@ public record AccessApi(NodeContext node) {
             requireLocal(user);
             // The store cannot tell the token of a session from an API token, and would refuse it.
             return session.isPresent()
-                    ? HttpException.unless(node.store().accounts().createToken(user, title, life))
+                    ? StoreReplies.await(node.store().accounts().createToken(user, title, life))
                             .value()
                     : call(request, user, accounts -> accounts.createToken(user, title, life));
         });

@@ -1,5 +1,7 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,11 +24,10 @@ import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.api.AuditApi;
-import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /**
  * The merged audit logs of all nodes, newest first. Each node reads a bounded part of its own log; the next page
@@ -202,7 +203,7 @@ public record AuditReader(Disk disk, Path folder) {
                 return NEWEST;
             }
             if (!text.matches("\\d{1,18}-\\d{1,6}")) {
-                throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is not a valid cursor.");
+                throw new Refusal(INVALID, "'" + text + "' is not a valid cursor.");
             }
             int dash = text.indexOf('-');
             return new Place(Long.parseLong(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));

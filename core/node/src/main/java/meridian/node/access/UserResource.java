@@ -1,5 +1,7 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,7 @@ record UserResource(AccessApi access) implements Resource<UserKind.Spec, UserKin
     public void check(Request request, Change<UserKind.Spec> change) {
         access.requireLocal(change.name());
         for (String role : change.wanted().roles()) {
-            Refusal.unless(access.state().isGrantable(role), "Role \"" + role + "\" does not exist.");
+            Refusal.unless(access.state().isGrantable(role), REFUSED, "Role \"" + role + "\" does not exist.");
         }
     }
 

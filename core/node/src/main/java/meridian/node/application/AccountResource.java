@@ -1,5 +1,7 @@
 package meridian.node.application;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +34,12 @@ record AccountResource(NodeContext node, AccountKind kind)
                 access.user(account).stream()
                         .flatMap(user -> user.roles().stream())
                         .allMatch(account::equals),
+                REFUSED,
                 "User " + account + " has other roles than its own: revoke them.");
         Refusal.unless(
                 permissions(access, account).stream()
                         .noneMatch(each -> each.kind().equals(Permission.KEYS)),
+                REFUSED,
                 "Role " + account + " has grants on keys of the default space: revoke them.");
     }
 
@@ -98,6 +102,7 @@ record AccountResource(NodeContext node, AccountKind kind)
         Optional<Access.User> user = node.access().state().user(account);
         Refusal.unless(
                 user.stream().flatMap(each -> each.roles().stream()).allMatch(account::equals),
+                REFUSED,
                 "User " + account + " has other roles than its own: revoke them.");
         access.setGrants(
                 request, account, List.of(), List.of(parse("readwrite " + Releases.PERMISSION + " " + application)));

@@ -1,5 +1,8 @@
 package meridian.node.application;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,8 +226,10 @@ public final class Applications implements AutoCloseable {
                         ApplyPlan.namesOf(kind, application.resources()).toList()) {
                     ResourceHandler<?, ?> handler = node.api()
                             .find(kind)
-                            .orElseThrow(() -> new Refusal(node.locality().id() + " does not run the component for "
-                                    + kind.label(resource) + "."));
+                            .orElseThrow(() -> new Refusal(
+                                    NOT_FOUND,
+                                    node.locality().id() + " does not run the component for " + kind.label(resource)
+                                            + "."));
                     steps.add(
                             kind.content() == ResourceKind.Content.DATA && options.keepData()
                                     ? Step.note("Kept " + kind.label(resource) + ".")
@@ -297,6 +302,7 @@ public final class Applications implements AutoCloseable {
                 .toList();
         Refusal.unless(
                 differing.isEmpty() || options.overwrite(),
+                REFUSED,
                 "The cluster already has " + Formats.list(differing)
                         + " with other settings. See them with diff, then correct the file or add --overwrite. Nothing was changed.");
         List<String> differences = plan.changes().stream()

@@ -1,5 +1,7 @@
 package meridian.node.application;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +68,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
     private Application newApplication() {
         if (!wanted.all()) {
             throw new Refusal(
-                    Refusal.Code.NOT_FOUND,
+                    NOT_FOUND,
                     "There is no application \"" + wanted.name() + "\". Applications: "
                             + inventory.applications().stream()
                                     .map(Application::name)

@@ -1,5 +1,7 @@
 package meridian.node.application;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,7 @@ record Inventory(List<Application> applications) {
         Set<String> resources = new TreeSet<>(resourcesOf(name));
         change.accept(resources, application.resources());
         resources.forEach(
-                id -> Refusal.unless(otherOwner(name, id).isEmpty(), id + " belongs to another application."));
+                id -> Refusal.unless(otherOwner(name, id).isEmpty(), REFUSED, id + " belongs to another application."));
         return Stream.concat(
                         applications.stream().filter(each -> !each.name().equals(name)),
                         Stream.of(application

@@ -1,5 +1,7 @@
 package meridian.node.application;
 
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +152,6 @@ record ResourceChange<S>(
                     pending.filter(now -> !now.equals(last.getAndSet(now))).ifPresent(waits);
                     return pending.isEmpty();
                 });
-        Refusal.unless(ready, "Timed out. " + last.get());
+        Refusal.unless(ready, UNKNOWN_OUTCOME, "Timed out. " + last.get());
     }
 }

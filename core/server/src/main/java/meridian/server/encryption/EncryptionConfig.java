@@ -1,5 +1,7 @@
 package meridian.server.encryption;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.Optional;
 import meridian.base.Disk;
@@ -38,6 +40,7 @@ public record EncryptionConfig(MasterKeys masterKeys, Path keyring) {
     public Keyring readKeyring(Disk disk) {
         Refusal.unless(
                 disk.exists(keyring),
+                REFUSED,
                 "encryption.keyring: " + keyring
                         + " does not exist. Copy it from another node, or for a new cluster create it: meridian encryption init");
         return Refusal.unlessReadable("encryption.keyring", keyring, disk, Keyring::parse);

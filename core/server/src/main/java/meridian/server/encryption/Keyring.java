@@ -1,5 +1,7 @@
 package meridian.server.encryption;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -61,16 +63,17 @@ public record Keyring(String dataKeyId, String masterKeyId, Bytes encrypted) {
         Encryption masterKey = keys.stream()
                 .filter(each -> each.keyId().equals(masterKeyId))
                 .findFirst()
-                .orElseThrow(() ->
-                        new Refusal("Wrong master key: the keyring needs the key with the ID %s, but %s has %s."
+                .orElseThrow(() -> new Refusal(
+                        REFUSED,
+                        "Wrong master key: the keyring needs the key with the ID %s, but %s has %s."
                                 .formatted(
                                         masterKeyId,
                                         source,
                                         keys.stream().map(Encryption::keyId).collect(Collectors.joining(", ")))));
         try {
             return masterKey.decrypt(encrypted.array(), Bytes.utf8(dataKeyId).array());
-        } catch (Encryption.InvalidRecord _) {
-            throw new Refusal("The keyring is damaged: copy it from another node.");
+        } catch (Encryption.InvalidRecord e) {
+            throw new Refusal(REFUSED, "The keyring is damaged: copy it from another node.", e);
         }
     }
 }

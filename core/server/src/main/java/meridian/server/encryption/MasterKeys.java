@@ -1,5 +1,8 @@
 package meridian.server.encryption;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +40,7 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
 
     /** @throws Refusal unless there is at least one key */
     public List<Encryption> read(Disk disk) {
-        Refusal.unless(isSet(), "The master key is missing: set key-file or key-command.");
+        Refusal.unless(isSet(), REFUSED, "The master key is missing: set key-file or key-command.");
         byte[] text = file.map(path -> Refusal.unlessReadable("The master key", path, disk, bytes -> bytes))
                 .orElseGet(this::run);
         List<Encryption> keys = Bytes.wrap(text)
@@ -47,7 +50,7 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
                 .filter(line -> !line.isEmpty())
                 .map(this::parse)
                 .toList();
-        Refusal.unless(!keys.isEmpty(), "There is no master key in " + this + ".");
+        Refusal.unless(!keys.isEmpty(), REFUSED, "There is no master key in " + this + ".");
         return keys;
     }
 
@@ -58,7 +61,8 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
                     : Base64.getDecoder().decode(line);
             return Encryption.with(key, Machine.randomness());
         } catch (IllegalArgumentException _) {
-            throw new Refusal("Each line of " + this + " must be a key of 256 bits, as from `openssl rand -hex 32`.");
+            throw new Refusal(
+                    REFUSED, "Each line of " + this + " must be a key of 256 bits, as from `openssl rand -hex 32`.");
         }
     }
 
@@ -71,19 +75,22 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
                 process.getOutputStream().close();
                 Refusal.unless(
                         process.waitFor(COMMAND_TIMEOUT),
+                        REFUSED,
                         "The key command timed out after " + COMMAND_TIMEOUT.toSeconds() + " s.");
                 Refusal.unless(
-                        process.exitValue() == 0, "The key command failed with exit code " + process.exitValue() + ".");
+                        process.exitValue() == 0,
+                        REFUSED,
+                        "The key command failed with exit code " + process.exitValue() + ".");
                 return process.getInputStream().readNBytes(OUTPUT_BYTES_MAX);
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             }
         } catch (IOException e) {
-            throw new Refusal("Failed to run the key command: " + e.getMessage());
-        } catch (InterruptedException _) {
+            throw new Refusal(REFUSED, "Failed to run the key command: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal("The key command was interrupted.");
+            throw new Refusal(UNAVAILABLE, "The key command was interrupted.", e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.server.sandbox;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -135,6 +137,7 @@ public final class Sandboxes implements AutoCloseable {
         try {
             Refusal.unless(
                     config.mode() != SandboxConfig.Mode.REQUIRED || Kernel.LANDLOCK.scopes() != 0,
+                    REFUSED,
                     "node.sandbox is required, but the kernel does not restrict "
                             + String.join("; ", Kernel.LANDLOCK.gaps()));
             if (config.mode() != SandboxConfig.Mode.OFF && sandbox.isConfined) {

@@ -1,5 +1,7 @@
 package meridian.store.state;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +65,10 @@ final class Applier implements AutoCloseable {
     /** Continuing with unknown commands would make this replica diverge. */
     private State known(State next) {
         if (next.featureLevel() > newestFeatureLevel) {
-            throw new Refusal("The cluster uses feature level " + next.featureLevel()
-                    + ", and this version of Meridian knows " + newestFeatureLevel + ". Start a newer version.");
+            throw new Refusal(
+                    REFUSED,
+                    "The cluster uses feature level " + next.featureLevel() + ", and this version of Meridian knows "
+                            + newestFeatureLevel + ". Start a newer version.");
         }
         return next;
     }

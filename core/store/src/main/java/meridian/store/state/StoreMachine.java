@@ -1,5 +1,7 @@
 package meridian.store.state;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -286,7 +288,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /** The whole state at one position, for {@link #installRows}. Applying continues meanwhile. */
     public void exportRows(Consumer<byte[]> out) {
-        Refusal.unless(!diverged, DIVERGED);
+        Refusal.unless(!diverged, REFUSED, DIVERGED);
         try (View view = view()) {
             view.exportRows(out);
         }
@@ -334,7 +336,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public Snapshot snapshot() {
-        Refusal.unless(!diverged, DIVERGED);
+        Refusal.unless(!diverged, REFUSED, DIVERGED);
         return using(held -> {
             disk.createFolders(folders.snapshots());
             Path folder = folders.snapshots().resolve(String.valueOf(snapshots.incrementAndGet()));

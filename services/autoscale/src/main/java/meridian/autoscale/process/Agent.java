@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -344,7 +346,7 @@ public final class Agent implements AutoCloseable {
                 return port;
             }
         }
-        throw new Refusal("no port from " + config.firstPort() + " to " + config.lastPort() + " is free");
+        throw new Refusal(REFUSED, "no port from " + config.firstPort() + " to " + config.lastPort() + " is free");
     }
 
     private static boolean isFree(int port) {

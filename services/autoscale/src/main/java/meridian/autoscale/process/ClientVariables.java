@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -114,7 +116,8 @@ final class ClientVariables {
         Path authorities = node.settings()
                 .peerTls()
                 .flatMap(TlsFiles::authorities)
-                .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node whose client ports have TLS"));
+                .orElseThrow(() ->
+                        new Refusal(REFUSED, "process.account needs peer.tls on a node whose client ports have TLS"));
         return TrustFiles.write(
                 folder,
                 Bytes.wrap(node.environment().disk().read(authorities)),
@@ -126,7 +129,7 @@ final class ClientVariables {
         if (!access.enabled()) {
             return Optional.empty();
         }
-        Refusal.unless(access.user(user).isPresent(), "there is no user " + user);
+        Refusal.unless(access.user(user).isPresent(), REFUSED, "there is no user " + user);
         tokens.values().removeIf(issued -> access.token(issued.token().id()).isEmpty());
         ApiToken.Issued last = tokens.get(user);
         if (last != null

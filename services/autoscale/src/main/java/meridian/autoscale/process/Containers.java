@@ -1,5 +1,8 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +61,7 @@ public final class Containers {
             // repository.
             Refusal.unless(
                     names.contains(repository + image.substring(image.indexOf('@'))),
+                    REFUSED,
                     repository + " has no image with this digest");
             return image;
         }
@@ -122,6 +126,7 @@ public final class Containers {
         variables.forEach(
                 (name, value) -> Refusal.unless(
                         !value.contains("\n") && !value.contains("\r"),
+                        INVALID,
                         "the value of " + name
                                 + " has several lines, which a container runtime cannot pass: encode it, for example in Base64"));
         builder.environment()
@@ -167,18 +172,18 @@ public final class Containers {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             try {
-                Refusal.unless(process.waitFor(timeout), String.join(" ", command) + " has timed out");
+                Refusal.unless(process.waitFor(timeout), REFUSED, String.join(" ", command) + " has timed out");
                 String last = Bytes.wrap(process.getInputStream().readNBytes(OUTPUT_BYTES_MAX))
                         .toUtf8()
                         .lines()
                         .reduce("", (_, next) -> next);
-                Refusal.unless(process.exitValue() == 0, String.join(" ", command) + " has failed: " + last);
+                Refusal.unless(process.exitValue() == 0, REFUSED, String.join(" ", command) + " has failed: " + last);
                 return last;
             } finally {
                 process.destroyForcibly();
             }
         } catch (IOException e) {
-            throw new Refusal("failed to run " + config.containerRuntime() + ": " + e.getMessage());
+            throw new Refusal(REFUSED, "failed to run " + config.containerRuntime() + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +93,7 @@ public final class Execution implements Supervisor.Program {
 
     @Override
     public ProcessBuilder builder(List<String> command) {
-        Refusal.unless(Poll.until(lease, this::isConfirmed), "its node could not confirm that it may start");
+        Refusal.unless(Poll.until(lease, this::isConfirmed), REFUSED, "its node could not confirm that it may start");
         renewed = ticker.nanos();
         return launch.orElseThrow().builder(Optional.of(lease));
     }

@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -51,7 +53,7 @@ public record Expansion(Map<String, String> variables, List<String> command) {
             Set<String> sources = env.containsKey(name) ? referencesIn(List.of(env.get(name))) : Set.of(name);
             if (!Collections.disjoint(sources, credentials)) {
                 throw new Refusal(
-                        Refusal.Code.INVALID,
+                        INVALID,
                         "all users of a machine can read a command line: let the program read the variable " + name);
             }
         }
@@ -76,10 +78,10 @@ public record Expansion(Map<String, String> variables, List<String> command) {
                 result.append(text, copied, reference.start())
                         .append(values.getOrDefault(reference.group(1), reference.group()));
                 copied = reference.end();
-                Refusal.unless(result.length() <= TEXT_LENGTH_MAX, subject + " expands to more than 128 KiB");
+                Refusal.unless(result.length() <= TEXT_LENGTH_MAX, INVALID, subject + " expands to more than 128 KiB");
             }
             total += result.append(text, copied, text.length()).length();
-            Refusal.unless(total <= TOTAL_LENGTH_MAX, "its command and variables expand to more than 1 MiB");
+            Refusal.unless(total <= TOTAL_LENGTH_MAX, INVALID, "its command and variables expand to more than 1 MiB");
             return result.toString();
         }
     }

@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -139,7 +141,7 @@ final class Launch {
             ReleaseInputs release = agent.node
                     .services()
                     .find(ReleaseInputs.class)
-                    .orElseThrow(() -> new Refusal(Refusal.Code.UNAVAILABLE, "the node is starting"));
+                    .orElseThrow(() -> new Refusal(UNAVAILABLE, "the node is starting"));
             directory = release.folder(origin);
             secrets = release.secrets(origin);
         }

@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
@@ -230,7 +232,7 @@ final class ManagedProcess implements Supervisor.Program {
                     return;
                 }
                 if (ticker.since(begun).toMillis() > spec.startTimeoutMillis()) {
-                    throw new Refusal("it passed no health check within start-timeout: " + failure.get());
+                    throw new Refusal(REFUSED, "it passed no health check within start-timeout: " + failure.get());
                 }
             }
         }
@@ -265,11 +267,11 @@ final class ManagedProcess implements Supervisor.Program {
 
         @Override
         public boolean poll() {
-            Refusal.unless(launch.orElseThrow().hasValidCredentials(), "it needs new credentials");
+            Refusal.unless(launch.orElseThrow().hasValidCredentials(), REFUSED, "it needs new credentials");
             Optional<String> failure = check();
             failed = failure.isPresent() ? failed + 1 : 0;
             if (failed == RESTART_CHECKS) {
-                throw new Refusal("it failed " + failed + " health checks: " + failure.orElseThrow());
+                throw new Refusal(REFUSED, "it failed " + failed + " health checks: " + failure.orElseThrow());
             }
             if (failed == 0 && ++passed == STABLE_CHECKS) {
                 recentFailures.set(0);

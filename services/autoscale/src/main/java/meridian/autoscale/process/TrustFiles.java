@@ -1,5 +1,7 @@
 package meridian.autoscale.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +53,7 @@ record TrustFiles(Path folder) {
             contents.keySet().forEach(disk::share);
             return files;
         } catch (GeneralSecurityException | IOException e) {
-            throw new Refusal("failed to write the CA certificates for the instance: " + e.getMessage());
+            throw new Refusal(REFUSED, "failed to write the CA certificates for the instance: " + e.getMessage(), e);
         }
     }
 

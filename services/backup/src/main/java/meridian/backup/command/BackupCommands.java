@@ -1,5 +1,7 @@
 package meridian.backup.command;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +59,7 @@ public abstract class BackupCommands extends RemoteCommand {
                         .orElseThrow(() -> new Failure("Another task has begun: see meridian backup status."));
                 if (!task.running()) {
                     bar.erase();
-                    Refusal.unless(task.error().isEmpty(), task.error());
+                    Refusal.unless(task.error().isEmpty(), REFUSED, task.error());
                     return status;
                 }
                 BackupApi.Progress progress = status.progress();

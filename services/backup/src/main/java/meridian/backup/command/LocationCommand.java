@@ -1,5 +1,8 @@
 package meridian.backup.command;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
 import java.nio.file.Path;
@@ -61,7 +64,8 @@ abstract class LocationCommand extends BaseCommand implements Callable<Integer> 
         private @Nullable String keyCommand;
 
         MasterKeys keys() {
-            Refusal.unless(keyFile == null || keyCommand == null, "--key-file and --key-command exclude each other.");
+            Refusal.unless(
+                    keyFile == null || keyCommand == null, INVALID, "--key-file and --key-command exclude each other.");
             return new MasterKeys(Optional.ofNullable(keyFile), Optional.ofNullable(keyCommand));
         }
     }
@@ -69,7 +73,7 @@ abstract class LocationCommand extends BaseCommand implements Callable<Integer> 
     @Override
     public final Integer call() {
         Repository locked = new Repository(location().open(disk), Encryption.NONE);
-        Refusal.unless(!locked.all().isEmpty(), "There is no backup in " + url + ".");
+        Refusal.unless(!locked.all().isEmpty(), NOT_FOUND, "There is no backup in " + url + ".");
         run(locked);
         return ExitCode.OK;
     }

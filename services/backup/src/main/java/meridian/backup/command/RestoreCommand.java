@@ -1,5 +1,7 @@
 package meridian.backup.command;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +64,7 @@ final class RestoreCommand extends LocationCommand {
         Backup backup = locked.find(selection.name);
         Refusal.unless(
                 !selection.name.isEmpty() || !target.isPartOfCluster(),
+                REFUSED,
                 "All machines have to restore the same backup. The newest here is: --name " + backup.name());
         screen.remark("Restoring " + backup.name());
         Path scratch = target.scratch();
@@ -94,6 +97,7 @@ final class RestoreCommand extends LocationCommand {
         Repository repository = locked.unlock(keys, disk);
         Refusal.unless(
                 decrypt || configured.isPresent() || !repository.encryption().isEnabled(),
+                REFUSED,
                 "The backup is encrypted, but the new cluster would not be: pass a --config with the section encryption, or --decrypt.");
         Manifest manifest = repository.manifest(backup);
         reportGaps(manifest);

@@ -1,5 +1,7 @@
 package meridian.backup.repository;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,7 +218,7 @@ public final class BackupWriter implements AutoCloseable {
     private synchronized void adopt(Uploaded uploaded, BackupSource.Part part) {
         uploaded.packs.forEach(pack -> packs.reuse(pack, Long.MAX_VALUE));
         uploadedBytes += uploaded.bytes;
-        Refusal.unless(has(part), "The files that " + part.node() + " has uploaded are missing or damaged.");
+        Refusal.unless(has(part), REFUSED, "The files that " + part.node() + " has uploaded are missing or damaged.");
     }
 
     /** Adds a source like {@link #add}, but a failure of the source only makes the backup partial. */
@@ -248,6 +250,7 @@ public final class BackupWriter implements AutoCloseable {
     public Backup commit(String name, Manifest manifest) {
         Refusal.unless(
                 repository.usablePacks().containsAll(used.keySet()),
+                REFUSED,
                 "Packs were deleted or damaged during the backup.");
         Backup backup = new Backup(name, errors.isEmpty() ? Backup.Kind.COMPLETE : Backup.Kind.PARTIAL);
         repository.put(backup, manifest);

@@ -1,5 +1,7 @@
 package meridian.backup.repository;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +84,8 @@ public record Manifest(
         return included().stream()
                 .filter(each -> each.kind.equals(kind) && each.name.equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () -> new Refusal("The backup has no " + kind + " " + name + ": see meridian backup show."));
+                .orElseThrow(() -> new Refusal(
+                        NOT_FOUND, "The backup has no " + kind + " " + name + ": see meridian backup show."));
     }
 
     public long bytes() {

@@ -1,5 +1,7 @@
 package meridian.backup.repository;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,7 +139,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         if (files.isEmpty()) {
             return Optional.empty();
         }
-        Refusal.unless(keys.isSet(), "The backups are encrypted: pass --key-file or --key-command.");
+        Refusal.unless(keys.isSet(), REFUSED, "The backups are encrypted: pass --key-file or --key-command.");
         String file = keys.ids(disk).stream()
                 .map(KEYRINGS::concat)
                 .filter(files::contains)
@@ -161,6 +163,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     public Repository unlock(MasterKeys keys, Disk disk) {
         Refusal.unless(
                 !keys.isSet() || isEncrypted(),
+                REFUSED,
                 "The backups are not encrypted, so the key cannot show who wrote them. If you expect that, leave out the key, or restore with --encrypt.");
         return new Repository(
                 storage,
@@ -198,6 +201,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         Optional<Manifest> manifest = readChecked(backup.file()).flatMap(Repository::parse);
         Refusal.unless(
                 manifest.stream().allMatch(found -> found.format() == Manifest.FORMAT),
+                REFUSED,
                 backup.name() + " has the format of another version of Meridian.");
         return manifest.filter(Manifest::isWellFormed);
     }

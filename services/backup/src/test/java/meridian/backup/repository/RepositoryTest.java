@@ -1,5 +1,6 @@
 package meridian.backup.repository;
 
+import static meridian.server.Refusal.Code.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -245,7 +246,7 @@ class RepositoryTest {
         Backup complete = backUp(records(1, 100, 1));
 
         for (int i = 0; i < 2; i++) {
-            repository.prune(backUp(_ -> Refusal.unless(false, "It is down.")), 1);
+            repository.prune(backUp(_ -> Refusal.unless(false, REFUSED, "It is down.")), 1);
         }
 
         assertThat(repository.all()).map(Backup::kind).containsExactly(Backup.Kind.COMPLETE, Backup.Kind.PARTIAL);

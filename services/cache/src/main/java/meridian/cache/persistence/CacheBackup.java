@@ -1,5 +1,8 @@
 package meridian.cache.persistence;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,7 +69,8 @@ record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<Entr
 
     @Override
     public boolean exists(String name) throws InterruptedException, ExecutionException {
-        Refusal.unless(name.equals(own), "A cluster has one cache, so it cannot be restored under another name.");
+        Refusal.unless(
+                name.equals(own), INVALID, "A cluster has one cache, so it cannot be restored under another name.");
         for (int shard = 0; shard < shards; shard++) {
             if (transfer.hasKeys(shard)) {
                 return true;
@@ -77,7 +81,7 @@ record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<Entr
 
     @Override
     public void restore(String name, Iterator<byte[]> records) throws InterruptedException, ExecutionException {
-        Refusal.unless(records.next()[0] == VERSION, "The cache was backed up by a newer version.");
+        Refusal.unless(records.next()[0] == VERSION, REFUSED, "The cache was backed up by a newer version.");
         Map<Integer, ByteWriter> pending = new TreeMap<>();
         while (records.hasNext()) {
             byte[] record = records.next();

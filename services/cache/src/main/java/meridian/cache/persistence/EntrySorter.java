@@ -1,5 +1,7 @@
 package meridian.cache.persistence;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -46,7 +48,7 @@ final class EntrySorter implements AutoCloseable {
         count++;
         buffered += ENTRY_OVERHEAD + entry.key().length() + entry.value().length();
         if (buffered > runBytes) {
-            Refusal.unless(hasDiskSpace.test(buffered), "The disk has no space for sorting the cache's keys.");
+            Refusal.unless(hasDiskSpace.test(buffered), REFUSED, "The disk has no space for sorting the cache's keys.");
             buffer.sort(ORDER);
             runs.add(prefix.withSuffix("." + runs.size()));
             try (RecordFile.Writer out = runs.getLast().create(randomness)) {
@@ -73,7 +75,7 @@ final class EntrySorter implements AutoCloseable {
                 .map(record -> Entry.read(new ByteReader(record.orElseThrow())))
                 .iterator()));
         for (long left = count; left > 0; left--) {
-            Refusal.unless(!heads.isEmpty(), "A temporary file with the cache's keys is corrupt.");
+            Refusal.unless(!heads.isEmpty(), REFUSED, "A temporary file with the cache's keys is corrupt.");
             Head least = heads.remove();
             sorted.accept(least.entry);
             advance.accept(least.rest);

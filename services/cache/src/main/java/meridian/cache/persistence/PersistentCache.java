@@ -1,5 +1,7 @@
 package meridian.cache.persistence;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import io.netty.channel.EventLoop;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +108,7 @@ public final class PersistentCache implements AutoCloseable {
             boolean off = mode == Persistence.Mode.NONE;
             if (file.toString().endsWith(SUFFIX) && (off || !file.toString().endsWith("-of-" + shards + SUFFIX))) {
                 throw new Refusal(
+                        REFUSED,
                         (off ? "cache.persistence is none" : "cache.shards is " + shards) + ", but there is " + file
                                 + ": change the setting back, or delete that folder on all nodes to discard the cache's keys.");
             }

@@ -1,5 +1,8 @@
 package meridian.cache.persistence;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -103,7 +106,7 @@ final class ShardTransfer {
 
     private Remote open(int shard) {
         Remote remote = new Remote(shard);
-        Refusal.unless(Poll.until(TIMEOUT, remote::tryOpen), "Cache shard " + shard + " has no primary.");
+        Refusal.unless(Poll.until(TIMEOUT, remote::tryOpen), UNAVAILABLE, "Cache shard " + shard + " has no primary.");
         return remote;
     }
 
@@ -147,6 +150,7 @@ final class ShardTransfer {
         Step step = Step.valueOf(in.text());
         Refusal.unless(
                 shard.isServing() && (step == Step.OPEN || transfers.containsKey(id)),
+                UNAVAILABLE,
                 "The primary of a cache shard has changed.");
         Transfer transfer = transfers.computeIfAbsent(id, _ -> new Transfer(id, shard.cache()));
         transfer.renew();
@@ -208,6 +212,7 @@ final class ShardTransfer {
                     byte[] key = entry.key().array();
                     Refusal.unless(
                             database.peek(key) != Keyspace.NONE || cache.freeCapacity(),
+                            REFUSED,
                             "The keys of the backup do not fit: raise cache.memory.");
                     cache.apply(
                             database,
@@ -217,7 +222,7 @@ final class ShardTransfer {
                             Dump.of(entry.value().array()),
                             "replace",
                             "absttl");
-                    Refusal.unless(database.peek(key) != Keyspace.NONE, "A value in the backup is invalid.");
+                    Refusal.unless(database.peek(key) != Keyspace.NONE, REFUSED, "A value in the backup is invalid.");
                 }
             }
         }

@@ -1,5 +1,7 @@
 package meridian.coordination.console;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -10,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.Timestamp;
-import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.coordination.QueueOverview;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.store.Store;
 
 /**
@@ -28,7 +30,6 @@ public final class LocksPage {
 
     private static final int HOLDERS_SHOWN_MAX = 100;
     private static final long TIMEOUT_SECONDS = 5;
-    private static final int TOO_MANY = 429;
 
     private final Store store;
     private final Semaphore turn = new Semaphore(1);
@@ -38,8 +39,8 @@ public final class LocksPage {
     }
 
     public AdminResponse list(AdminRequest question, Caller caller) {
-        if (!HttpException.unlessStopping(() -> turn.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS))) {
-            throw new HttpException(TOO_MANY, "Another scan of the locks is running: try again in a moment.");
+        if (!Refusal.unlessStopping(() -> turn.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS))) {
+            throw new Refusal(BUSY, "Another scan of the locks is running: try again in a moment.");
         }
         try {
             return page(question, caller);

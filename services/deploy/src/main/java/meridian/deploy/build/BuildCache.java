@@ -1,5 +1,8 @@
 package meridian.deploy.build;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,10 +72,10 @@ public final class BuildCache implements AutoCloseable {
 
     private Path unpack(Key key) {
         if (node.restore().isPending(Buckets.BACKUP_KIND, Buckets.SYSTEM)) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, PendingRestore.MESSAGE);
+            throw new Refusal(UNAVAILABLE, PendingRestore.MESSAGE);
         }
         node.diskAlarm().refusal().ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(REFUSED, reason);
         });
         Path into = folder.resolve(key.application + "-" + randomName());
         disk.createFolders(into);

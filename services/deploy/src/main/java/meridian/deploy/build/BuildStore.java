@@ -1,5 +1,8 @@
 package meridian.deploy.build;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,8 +123,8 @@ public final class BuildStore {
     private Buckets buckets() {
         return node.services()
                 .find(Buckets.class)
-                .orElseThrow(() ->
-                        new Refusal("Builds need object storage, which this node does not run: see files.startup."));
+                .orElseThrow(() -> new Refusal(
+                        REFUSED, "Builds need object storage, which this node does not run: see files.startup."));
     }
 
     private long now() {
@@ -137,6 +140,7 @@ public final class BuildStore {
                 upload.hash().matches("[0-9a-f]{64}") && upload.size() > 0, "The hash or the size is invalid.");
         Refusal.unless(
                 upload.size() <= bytesMax,
+                REFUSED,
                 "The build has " + Formats.bytes(upload.size()) + ", and deploy.build-max allows "
                         + Formats.bytes(bytesMax) + ".");
         JsonRow<Build> row = row(upload.name(), upload.hash());
@@ -149,6 +153,7 @@ public final class BuildStore {
             // The parts of a larger upload with the same hash may still be stored.
             Refusal.unless(
                     old.isEmpty() || isComplete || old.get().size == upload.size(),
+                    REFUSED,
                     "A build with this hash and another size is being uploaded.");
             Build next = isComplete ? old.get().usedAt(now()) : new Build(upload.size(), now(), false, null);
             if (!isComplete) {
@@ -201,6 +206,7 @@ public final class BuildStore {
                 .join()
                 .forEach((member, spare) -> Refusal.unless(
                         spare >= needed,
+                        REFUSED,
                         "The disk of " + member + " is too full for a build of " + Formats.bytes(upload.size()) + "."));
     }
 
@@ -210,10 +216,12 @@ public final class BuildStore {
         Collection<Build> others = others(application, hash).values();
         Refusal.unless(
                 others.size() < PER_APPLICATION_MAX,
+                REFUSED,
                 "An application has at most " + PER_APPLICATION_MAX + " builds: wait until unused ones have expired.");
         long max = quotas.of(application).buildBytes();
         Refusal.unless(
                 diskBytes(others) + build.diskBytes() <= max,
+                REFUSED,
                 "The build takes " + Formats.bytes(build.diskBytes()) + ", and the application's other builds "
                         + Formats.bytes(diskBytes(others)) + ". That exceeds quota.builds (" + Formats.bytes(max)
                         + "), which root can raise.");
@@ -239,7 +247,7 @@ public final class BuildStore {
                 part.index() >= 0 && part.index() < build.parts() && part.data().length() == build.sizeOf(part.index()),
                 "The part does not match the size of the build. Have its files changed?");
         node.diskAlarm().refusal().ifPresent(reason -> {
-            throw new Refusal(reason);
+            throw new Refusal(REFUSED, reason);
         });
         if (build.complete) {
             return;
@@ -275,6 +283,7 @@ public final class BuildStore {
         int missing = missingParts(application, hash, build).size();
         Refusal.unless(
                 missing == 0,
+                REFUSED,
                 Formats.count(missing, "part")
                         + " of the build could not be stored; node.log has the error. Upload it again to continue.");
         RequestMemory.charge((long) Math.min(build.parts(), PARTS_READ_AHEAD) * BuildApi.PART_BYTES);
@@ -283,7 +292,7 @@ public final class BuildStore {
             files = read(application, hash, build, Optional.empty());
         } catch (IllegalArgumentException e) {
             delete(application, hash, build);
-            throw new Refusal(Refusal.Code.INVALID, "The build was discarded: " + e.getMessage() + ".");
+            throw new Refusal(INVALID, "The build was discarded: " + e.getMessage() + ".", e);
         }
         Build verified = new Build(build.size, now(), true, files);
         node.state().update(txn -> {
@@ -300,8 +309,10 @@ public final class BuildStore {
             Build build = row(application, hash)
                     .get(txn)
                     .filter(Build::complete)
-                    .orElseThrow(() -> new Refusal("build " + hash
-                            + " has expired, or was never uploaded: apply a file that names its files"));
+                    .orElseThrow(() -> new Refusal(
+                            REFUSED,
+                            "build " + hash
+                                    + " has expired, or was never uploaded: apply a file that names its files"));
             row(application, hash).put(txn, build.usedAt(now()));
         });
     }
@@ -311,11 +322,12 @@ public final class BuildStore {
         Build build = require(application, hash);
         Refusal.unless(
                 node.diskAlarm().reserve().in(into).available() >= build.diskBytes(),
+                REFUSED,
                 "the node's disk is too full for its build");
         try {
             var _ = read(application, hash, build, Optional.of(into));
         } catch (IllegalArgumentException e) {
-            throw new Refusal("its build cannot be used: " + e.getMessage());
+            throw new Refusal(REFUSED, "its build cannot be used: " + e.getMessage(), e);
         }
     }
 
@@ -323,7 +335,7 @@ public final class BuildStore {
     private int read(String application, String hash, Build build, Optional<Path> into) {
         ObjectSource objects = node.services()
                 .find(ObjectSource.class)
-                .orElseThrow(() -> new Refusal("its node runs no object storage: see files.startup"));
+                .orElseThrow(() -> new Refusal(REFUSED, "its node runs no object storage: see files.startup"));
         objects.catchUp();
         MessageDigest digest = Hashes.sha256();
         IntFunction<byte[]> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)

@@ -1,5 +1,7 @@
 package meridian.deploy.run;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +57,7 @@ public record RunCommands(NodeContext node, DeployState state, Predicate<String>
         }
         ApplicationText text = texts(application)
                 .get(run.command().getLast())
-                .orElseThrow(() -> new Refusal("its command is no longer stored"));
+                .orElseThrow(() -> new Refusal(REFUSED, "its command is no longer stored"));
         return List.of(text.reveal().split(SEPARATOR, -1));
     }
 

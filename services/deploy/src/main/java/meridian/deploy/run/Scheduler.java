@@ -1,5 +1,8 @@
 package meridian.deploy.run;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -105,6 +108,7 @@ public final class Scheduler {
         Release current = state.current(application);
         Refusal.unless(
                 current.programs().processes().containsKey(name),
+                NOT_FOUND,
                 Spelling.unknown(
                         "job or service", name, current.programs().processes().keySet()));
 
@@ -124,7 +128,9 @@ public final class Scheduler {
                     Runs next = plan.admit(runs, run);
                     Run added = next.runs().getLast();
                     Refusal.unless(
-                            added.state() == Run.State.PENDING, name + " was not started: " + added.message() + ".");
+                            added.state() == Run.State.PENDING,
+                            REFUSED,
+                            name + " was not started: " + added.message() + ".");
                     return next;
                 })
                 .runs()

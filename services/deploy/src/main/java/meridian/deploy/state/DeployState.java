@@ -1,5 +1,7 @@
 package meridian.deploy.state;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -147,6 +149,7 @@ public final class DeployState {
                 // The read also makes the transaction fail if the application is being deleted.
                 Refusal.unless(
                         started(application).get(txn).isPresent(),
+                        REFUSED,
                         "Application \"" + application + "\" is not running.");
                 runs(application, job).put(txn, after);
             }

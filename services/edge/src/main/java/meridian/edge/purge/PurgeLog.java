@@ -1,5 +1,7 @@
 package meridian.edge.purge;
 
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -164,7 +166,9 @@ public final class PurgeLog implements Purger {
         } catch (SystemState.Unavailable e) {
             LOG.warn("Failed to commit a purge: {}", e.getMessage());
             throw new Refusal(
-                    "Failed to commit the purge: this node does not reach a majority of the cluster. Retry it.");
+                    UNKNOWN_OUTCOME,
+                    "Failed to commit the purge: this node does not reach a majority of the cluster. Retry it.",
+                    e);
         }
     }
 

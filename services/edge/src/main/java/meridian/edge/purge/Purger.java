@@ -1,5 +1,7 @@
 package meridian.edge.purge;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,10 +22,12 @@ public interface Purger {
     /** Returns the purger of a standalone gateway. */
     static Purger local(Supplier<Optional<HttpCache>> current) {
         return purge -> {
-            HttpCache cache = current.get().orElseThrow(() -> new Refusal("No route of this gateway has a cache."));
+            HttpCache cache =
+                    current.get().orElseThrow(() -> new Refusal(REFUSED, "No route of this gateway has a cache."));
             long objects = cache.purge(purge);
             if (!cache.checkpoint().join()) {
-                throw new Refusal("Failed to delete the files of purged responses: a restart would serve them again.");
+                throw new Refusal(
+                        REFUSED, "Failed to delete the files of purged responses: a restart would serve them again.");
             }
             return new PurgeResult(true, objects, List.of());
         };

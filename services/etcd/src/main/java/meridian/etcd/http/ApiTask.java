@@ -14,7 +14,7 @@ import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.ApiError;
-import meridian.component.HttpException;
+import meridian.component.StoreReplies;
 import meridian.component.api.Api;
 import meridian.etcd.LargeRequests;
 import meridian.etcd.Peer;
@@ -102,7 +102,7 @@ final class ApiTask implements HttpTask {
     private static Caller callerOf(Reply<Caller> identified) {
         return identified instanceof Reply.Refused<Caller>
                 ? Caller.UNAUTHENTICATED
-                : HttpException.unless(CompletableFuture.completedFuture(identified))
+                : StoreReplies.await(CompletableFuture.completedFuture(identified))
                         .value();
     }
 

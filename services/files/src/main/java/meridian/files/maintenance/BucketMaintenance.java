@@ -1,5 +1,7 @@
 package meridian.files.maintenance;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -166,7 +168,8 @@ public record BucketMaintenance(ObjectStore objects) {
                                     .isEmpty())
                             .collect(Collectors.groupingBy(Notification::topic))
                             .forEach((topic, some) -> send(
-                                    topics.orElseThrow(() -> new Refusal("Notifications need Kafka on this node.")),
+                                    topics.orElseThrow(
+                                            () -> new Refusal(REFUSED, "Notifications need Kafka on this node.")),
                                     topic,
                                     some));
                     objects.meta().update(txn -> rows.forEach(row -> txn.delete(row.value())));
@@ -182,7 +185,7 @@ public record BucketMaintenance(ObjectStore objects) {
                             notifications.stream()
                                     .map(each -> new Topics.Entry(each.key(), each.value, List.of()))
                                     .toList())
-                    .forEach(receipt -> Refusal.unless(receipt.error().isEmpty(), receipt.error()));
+                    .forEach(receipt -> Refusal.unless(receipt.error().isEmpty(), REFUSED, receipt.error()));
         } else {
             LOG.warn("Dropped {} notifications for the topic {}, which does not exist", notifications.size(), topic);
         }

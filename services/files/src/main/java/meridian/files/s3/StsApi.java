@@ -1,5 +1,7 @@
 package meridian.files.s3;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -45,8 +47,8 @@ record StsApi(S3Access access, S3Handler.Cluster cluster) {
 
     private void exchange(S3Request request, String identityToken) throws IOException {
         try {
-            SingleSignOn service =
-                    cluster.singleSignOn().orElseThrow(() -> new Refusal("This node has no single sign-on."));
+            SingleSignOn service = cluster.singleSignOn()
+                    .orElseThrow(() -> new Refusal(NOT_FOUND, "This node has no single sign-on."));
             request.respond(response(
                     service.exchange(identityToken, request.exchange.from().getHostAddress())));
         } catch (Refusal e) {

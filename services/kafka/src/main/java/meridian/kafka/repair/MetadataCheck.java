@@ -1,5 +1,7 @@
 package meridian.kafka.repair;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -74,9 +76,11 @@ public final class MetadataCheck {
                 disk.delete(files.path().resolve(VOTE));
             }
         } else {
-            throw new Refusal("its metadata log is damaged (" + flaw.get() + "). It is fetched again once the other"
-                    + " controllers have a leader. If they are no majority,"
-                    + " see \"Damaged files\" in the Kafka reference");
+            throw new Refusal(
+                    REFUSED,
+                    "its metadata log is damaged (" + flaw.get() + "). It is fetched again once the other"
+                            + " controllers have a leader. If they are no majority,"
+                            + " see \"Damaged files\" in the Kafka reference");
         }
         return files.damage();
     }

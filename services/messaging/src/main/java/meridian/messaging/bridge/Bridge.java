@@ -1,5 +1,7 @@
 package meridian.messaging.bridge;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.access.Permission;
@@ -40,11 +42,13 @@ public record Bridge(String name, String subject, String topic, boolean toTopic,
     Topics topics(NodeContext node) {
         Denials.of(node.access().authorizer(Request.callerOf(owner)), permissions())
                 .ifPresent(_ -> {
-                    throw new Refusal("The bridge's owner has lost a permission.");
+                    throw new Refusal(REFUSED, "The bridge's owner has lost a permission.");
                 });
         ResidencyTable table = node.residencies().table();
         DataFlow.requireAllowed(flows(table), table);
-        return node.services().find(Topics.class).orElseThrow(() -> new Refusal("This node runs without Kafka."));
+        return node.services()
+                .find(Topics.class)
+                .orElseThrow(() -> new Refusal(REFUSED, "This node runs without Kafka."));
     }
 
     /** A bridge's work on this node. */

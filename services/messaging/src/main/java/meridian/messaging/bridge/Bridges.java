@@ -1,5 +1,7 @@
 package meridian.messaging.bridge;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -167,6 +169,7 @@ public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State
         Refusal.unless(
                 change.declared().contains("topics/" + bridge.topic())
                         || bridge.topics(node).list().containsKey(bridge.topic()),
+                REFUSED,
                 "There is no topic \"" + bridge.topic() + "\".");
     }
 
@@ -182,6 +185,7 @@ public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State
                             || txn.scan(KeyRange.prefix(Bytes.utf8(BRIDGES)), BRIDGES_MAX)
                                             .size()
                                     < BRIDGES_MAX,
+                    REFUSED,
                     "A cluster has at most " + BRIDGES_MAX + " bridges.");
             row(bridge.name()).put(txn, bridge);
             offsets(bridge.name()).put(txn, new TopicPublisher.Offsets(ends));

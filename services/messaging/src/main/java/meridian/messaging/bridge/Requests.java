@@ -1,5 +1,7 @@
 package meridian.messaging.bridge;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,8 @@ public final class Requests implements Subjects, Subscription.Local {
                     "The subject is invalid, or the message exceeds messaging.payload-max."));
         }
         if (pending.size() >= PENDING_MAX) {
-            return CompletableFuture.failedFuture(new Refusal("Too many requests wait for a reply: try again soon."));
+            return CompletableFuture.failedFuture(
+                    new Refusal(BUSY, "Too many requests wait for a reply: try again soon."));
         }
         CompletableFuture<Optional<Subjects.Response>> response = new CompletableFuture<>();
         pending.put(reply, response);

@@ -1,5 +1,7 @@
 package meridian.postgres.backup;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.ByteArrayInputStream;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -84,6 +86,7 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
         Refusal.unless(
                 LongStream.rangeClosed(segmentNumber(backup.firstSegment()), last)
                         .allMatch(numbers::contains),
+                REFUSED,
                 "The WAL archive of " + database + " has a gap.");
         objects.catchUp();
         Stream.of(
@@ -103,7 +106,7 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
     }
 
     private Refusal expired(String name) {
-        return new Refusal(key(name) + " expired during the backup.");
+        return new Refusal(REFUSED, key(name) + " expired during the backup.");
     }
 
     private static long segmentNumber(String file) {

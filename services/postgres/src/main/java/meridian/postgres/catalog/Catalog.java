@@ -1,5 +1,7 @@
 package meridian.postgres.catalog;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,9 +60,12 @@ public final class Catalog {
     public void create(Database database, int limit) {
         state.update(txn -> {
             Refusal.unless(
-                    row(database.name()).get(txn).isEmpty(), "Database \"" + database.name() + "\" already exists.");
+                    row(database.name()).get(txn).isEmpty(),
+                    REFUSED,
+                    "Database \"" + database.name() + "\" already exists.");
             Refusal.unless(
                     txn.scan(KeyRange.prefix(Bytes.utf8(DATABASES)), limit).size() < limit,
+                    REFUSED,
                     "postgres.databases-max allows " + limit + " databases.");
             row(database.name()).put(txn, database);
         });
@@ -175,6 +180,7 @@ public final class Catalog {
                                     && now.topology().epoch()
                                             == database.topology().epoch())
                             .isPresent(),
+                    REFUSED,
                     "The primary changed during the backup.");
             backup(database.id(), backup.id()).put(txn, backup);
         });

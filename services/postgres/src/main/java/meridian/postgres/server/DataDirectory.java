@@ -1,5 +1,7 @@
 package meridian.postgres.server;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -330,7 +332,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns why PostgreSQL would not start with these parameters; empty if it would. The server may be running. */
     public String check(Map<String, String> parameters) {
-        Refusal.unless(identity.isPresent(), "the replica has no data yet");
+        Refusal.unless(identity.isPresent(), REFUSED, "the replica has no data yet");
         try {
             shell.run("""
                 folder=$(mktemp -d -p $HOME); trap 'rm -r $folder' EXIT

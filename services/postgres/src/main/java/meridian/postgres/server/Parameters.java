@@ -1,5 +1,8 @@
 package meridian.postgres.server;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -100,17 +103,23 @@ public final class Parameters {
                 name.matches("[a-z_][a-z0-9_.]{0,99}")
                         && value.length() <= VALUE_LENGTH_MAX
                         && value.matches("\\P{Cc}*"),
+                INVALID,
                 "A parameter's name or value is malformed.");
         Refusal.unless(
                 !FIXED.containsKey(name) && !MANAGED.matcher(name).matches(),
+                INVALID,
                 "Parameter " + name + " is managed by Meridian.");
         Refusal.unless(
-                denial.isEmpty() || (FOR_ADMINS.matcher(name).matches() && !name.contains(".")), denial.orElse(""));
+                denial.isEmpty() || (FOR_ADMINS.matcher(name).matches() && !name.contains(".")),
+                REFUSED,
+                denial.orElse(""));
         Refusal.unless(
                 !TRACKED.containsValue(name) || value.matches("|0|[1-9]\\d{0,5}"),
+                INVALID,
                 "Parameter " + name + " takes a whole number.");
         Refusal.unless(
                 !name.equals("max_connections") || value.isEmpty() || Integer.parseInt(value) >= CONNECTIONS_MIN,
+                INVALID,
                 "max_connections is at least " + CONNECTIONS_MIN + ".");
     }
 

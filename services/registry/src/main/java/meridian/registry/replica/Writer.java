@@ -23,8 +23,8 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.StoreReplies;
 import meridian.registry.catalog.Permissions;
 import meridian.registry.catalog.RegistryException;
 import meridian.registry.catalog.Stored;
@@ -143,8 +143,8 @@ public final class Writer {
         Reply<Store.TransactionResult> reply =
                 node.state().submit(batch.transaction()).get();
         if (reply instanceof Reply.Refused<?>(StoreError error)) {
-            WriteResult refused = WriteResult.failed(RegistryException.failed(
-                    String.valueOf(HttpException.of(error).getMessage())));
+            WriteResult refused = WriteResult.failed(
+                    RegistryException.failed(StoreReplies.refusal(error).getMessage()));
             results.keySet().forEach(pending -> pending.result.complete(refused));
         } else if (node.state().await(CompletableFuture.completedFuture(reply)).succeeded()) {
             results.forEach((pending, result) -> {

@@ -1,5 +1,7 @@
 package meridian.telemetry.alert;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -146,6 +148,7 @@ public final class Alerts implements AutoCloseable {
             node.state().update(txn -> {
                 Refusal.unless(
                         row(id).get(txn).orElse(AlertState.INITIAL).equals(expected),
+                        REFUSED,
                         "Another leader has changed an alert.");
                 row(id).put(txn, next);
             });

@@ -1,5 +1,7 @@
 package meridian.telemetry.ingest;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -138,8 +140,7 @@ final class ExportHandler extends SimpleChannelInboundHandler<HttpObject> {
             export.held += memoryOf(bytes);
             export.body.writeBytes(ByteBufUtil.getBytes(content.content()));
         } else if (export.rejection == null) {
-            export.reject(
-                    new Refusal(Refusal.Code.BUSY, "Too many requests are in progress: see telemetry.buffer-memory."));
+            export.reject(new Refusal(BUSY, "Too many requests are in progress: see telemetry.buffer-memory."));
         }
         if (content instanceof LastHttpContent) {
             finish(context, export);

@@ -1,5 +1,7 @@
 package meridian.telemetry.ingest;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,6 +83,7 @@ public final class Forwarder implements Spools.Destination, AutoCloseable {
                     // The JDK's own error would quote the value.
                     Refusal.unless(
                             line.matches("[\\w-]+:[ -~]+"),
+                            REFUSED,
                             "each line of telemetry.forward.headers-file must be NAME: VALUE");
                     String[] parts = line.split(":", 2);
                     headers.put(parts[0], parts[1].strip());

@@ -1,5 +1,10 @@
 package meridian.telemetry.ingest;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
+import static meridian.server.Refusal.Code.UNAUTHENTICATED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,19 +48,17 @@ public record Intake(
                 .thenApply(caller -> {
                     Authorizer user = node.access().authorizer(caller);
                     if (user.login().isPresent()) {
-                        throw new Refusal(
-                                Refusal.Code.UNAUTHENTICATED,
-                                "A valid token is required, in the header Authorization.");
+                        throw new Refusal(UNAUTHENTICATED, "A valid token is required, in the header Authorization.");
                     }
                     String application = named.or(() -> Releases.applicationOf(Caller.nameOf(caller)))
                             .or(() -> applicationOfRoles(user))
                             .orElse(Tenants.DEFAULT);
                     Denials.of(user, Telemetry.PERMISSION, Action.WRITE, application)
                             .ifPresent(denial -> {
-                                throw new Refusal(Refusal.Code.PERMISSION_DENIED, denial);
+                                throw new Refusal(PERMISSION_DENIED, denial);
                             });
                     node.residencies().strictRefusal(Tenants.id(application)).ifPresent(reason -> {
-                        throw new Refusal(Refusal.Code.PERMISSION_DENIED, reason);
+                        throw new Refusal(PERMISSION_DENIED, reason);
                     });
                     return application;
                 });
@@ -91,18 +94,16 @@ public record Intake(
             workers.requireInstalled(node.locality().id());
         }
         if (node.diskAlarm().wasRefusing()) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "A disk is full, except for node.disk-reserve.");
+            throw new Refusal(UNAVAILABLE, "A disk is full, except for node.disk-reserve.");
         }
         if (node.cluster()
                 .nodes(ClusterMember::draining)
                 .contains(node.cluster().self().node())) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "This node is being removed.");
+            throw new Refusal(UNAVAILABLE, "This node is being removed.");
         }
         boolean stores = workers.isInstalled();
         if (!(stores ? toStore : toForward.orElseThrow()).offer(application, payload)) {
-            throw new Refusal(
-                    Refusal.Code.BUSY,
-                    "Too much of this application's telemetry is waiting: see telemetry.spool-size.");
+            throw new Refusal(BUSY, "Too much of this application's telemetry is waiting: see telemetry.spool-size.");
         }
         if (stores && forwards && !toForward.get().offer(application, payload)) {
             counters.notForwarded().add(1);

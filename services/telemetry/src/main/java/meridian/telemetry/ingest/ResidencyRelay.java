@@ -1,5 +1,7 @@
 package meridian.telemetry.ingest;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
@@ -31,7 +33,8 @@ public final class ResidencyRelay {
     public ResidencyRelay(NodeContext node, BiConsumer<String, Payload> store) {
         this.residencies = node.residencies();
         this.requests = node.cluster().rpc(Rpc.Spec.bulk("telemetry-relay", Request.class, Boolean.class), request -> {
-            Refusal.unless(residencies.allowsHere(Tenants.id(request.application)), "Its residency has changed.");
+            Refusal.unless(
+                    residencies.allowsHere(Tenants.id(request.application)), UNAVAILABLE, "Its residency has changed.");
             store.accept(
                     request.application,
                     new Payload(request.signal, request.json, request.gzipped, request.receivedMillis, request.body));
@@ -54,8 +57,7 @@ public final class ResidencyRelay {
                             TIMEOUT)
                     .join();
         } catch (CompletionException e) {
-            throw new Refusal(
-                    Refusal.Code.UNAVAILABLE, "Failed to pass it to the application's regions: " + Tasks.messageOf(e));
+            throw new Refusal(UNAVAILABLE, "Failed to pass it to the application's regions: " + Tasks.messageOf(e), e);
         }
     }
 }

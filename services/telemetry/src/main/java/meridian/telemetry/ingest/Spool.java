@@ -1,5 +1,7 @@
 package meridian.telemetry.ingest;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -116,7 +118,7 @@ public final class Spool implements AutoCloseable {
 
     private OpenSegment writable() {
         if (closed) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "The node is stopping.");
+            throw new Refusal(UNAVAILABLE, "The node is stopping.");
         }
         if (open != null && open.written >= SEGMENT_BYTES) {
             force();

@@ -1,5 +1,7 @@
 package meridian.telemetry.store;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -59,8 +61,7 @@ public final class PartStore {
         return node.services()
                 .find(Buckets.class)
                 .orElseThrow(() -> new Refusal(
-                        Refusal.Code.UNAVAILABLE,
-                        "Telemetry is stored in a bucket, and this node has none: see files.startup."));
+                        UNAVAILABLE, "Telemetry is stored in a bucket, and this node has none: see files.startup."));
     }
 
     public Set<String> applications() {
@@ -74,7 +75,7 @@ public final class PartStore {
     /** It must precede an application's first part. */
     void prepare(String application) {
         if (node.restore().isPending(Buckets.BACKUP_KIND, Buckets.SYSTEM)) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "The cluster is being restored.");
+            throw new Refusal(UNAVAILABLE, "The cluster is being restored.");
         }
         if (!isUsedBy(application)) {
             buckets().create(Buckets.SYSTEM);
@@ -147,8 +148,7 @@ public final class PartStore {
                 // What was fetched is in the cache now, so the next attempt is faster.
             }
         }
-        throw new Refusal(
-                Refusal.Code.UNAVAILABLE, "The files are being replaced faster than they can be read; try again.");
+        throw new Refusal(UNAVAILABLE, "The files are being replaced faster than they can be read; try again.");
     }
 
     /** See {@link Telemetry#fetch}. */
@@ -196,7 +196,7 @@ public final class PartStore {
 
     void requireDiskSpace() {
         if (node.diskAlarm().reserve().available() < 0) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "The disk is full, except for node.disk-reserve.");
+            throw new Refusal(UNAVAILABLE, "The disk is full, except for node.disk-reserve.");
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.telemetry.store;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Collection;
@@ -56,8 +58,7 @@ public final class Scans {
             }
             return Json.MAPPER.convertValue(result, method.response());
         } catch (CompletionException e) {
-            throw new Refusal(
-                    Refusal.Code.UNAVAILABLE, "The search failed in the application's regions: " + Tasks.messageOf(e));
+            throw new Refusal(UNAVAILABLE, "The search failed in the application's regions: " + Tasks.messageOf(e), e);
         }
     }
 
@@ -74,7 +75,9 @@ public final class Scans {
         List<Part> chosen =
                 scan.files().stream().flatMap(key -> Part.parse(key).stream()).toList();
         Refusal.unless(
-                residencies.allowsHere(Tenants.id(chosen.getFirst().application())), "Its residency has changed.");
+                residencies.allowsHere(Tenants.id(chosen.getFirst().application())),
+                UNAVAILABLE,
+                "Its residency has changed.");
         try {
             return new Response(run(
                     new PipeRpc.Method<>(request.method, Scan.class, JsonNode.class),

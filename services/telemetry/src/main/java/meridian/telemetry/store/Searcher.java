@@ -1,5 +1,7 @@
 package meridian.telemetry.store;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -47,8 +49,7 @@ public record Searcher(PartStore parts, WorkerProcess worker, Scans scans, Clock
         long end = Objects.requireNonNullElse(to, clock.unixMillis());
         long start = Math.max(0, Objects.requireNonNullElse(from, end - DEFAULT_MILLIS));
         if (start >= end || end > ALL_TIME.to()) {
-            throw new Refusal(
-                    Refusal.Code.INVALID, "The start must precede the end, and both are in Unix milliseconds.");
+            throw new Refusal(INVALID, "The start must precede the end, and both are in Unix milliseconds.");
         }
         return new TimeRange(start, end);
     }
@@ -143,8 +144,7 @@ public record Searcher(PartStore parts, WorkerProcess worker, Scans scans, Clock
     private static int limitOf(@Nullable Integer wanted) {
         if (wanted != null && (wanted < 1 || wanted > ITEMS_MAX)) {
             throw new Refusal(
-                    Refusal.Code.INVALID,
-                    "A search returns 1 to " + ITEMS_MAX + " items. For more, use `meridian query`.");
+                    INVALID, "A search returns 1 to " + ITEMS_MAX + " items. For more, use `meridian query`.");
         }
         return Objects.requireNonNullElse(wanted, ITEMS_DEFAULT);
     }

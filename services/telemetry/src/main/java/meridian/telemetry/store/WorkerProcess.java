@@ -1,5 +1,8 @@
 package meridian.telemetry.store;
 
+import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,9 +107,9 @@ public final class WorkerProcess implements AutoCloseable {
                     || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT;
             ended.complete(
                     ofMemory && ready.isDone()
-                            ? new Refusal("The worker exceeded telemetry.worker-memory.")
+                            ? new Refusal(REFUSED, "The worker exceeded telemetry.worker-memory.")
                             : new Refusal(
-                                    Refusal.Code.UNAVAILABLE,
+                                    UNAVAILABLE,
                                     "The telemetry worker failed: "
                                             + (ready.isDone()
                                                     ? exit.message()
@@ -115,14 +118,14 @@ public final class WorkerProcess implements AutoCloseable {
         }
 
         void stop(String reason) {
-            ended.complete(new Refusal(Refusal.Code.UNAVAILABLE, reason));
+            ended.complete(new Refusal(UNAVAILABLE, reason));
             supervisor.close();
         }
     }
 
     private synchronized Child running() {
         if (closed) {
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "The node is stopping.");
+            throw new Refusal(UNAVAILABLE, "The node is stopping.");
         }
         if (child == null || child.ended.isDone()) {
             child = new Child();
@@ -149,13 +152,13 @@ public final class WorkerProcess implements AutoCloseable {
             }
             return response.join();
         } catch (ExecutionException e) {
-            throw new Refusal(Tasks.messageOf(e));
-        } catch (TimeoutException _) {
+            throw new Refusal(REFUSED, Tasks.messageOf(e), e);
+        } catch (TimeoutException e) {
             current.stop("The telemetry worker did not respond, and was stopped.");
-            throw new Refusal(Tasks.messageOf(current.ended.join()));
-        } catch (InterruptedException _) {
+            throw new Refusal(REFUSED, Tasks.messageOf(current.ended.join()), e);
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(Refusal.Code.UNAVAILABLE, "The call was interrupted.");
+            throw new Refusal(UNAVAILABLE, "The call was interrupted.", e);
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.zookeeper.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -212,6 +214,7 @@ record EmbeddedServer(
                         .serialize(tree, database.getSessionWithTimeOuts(), file.toFile(), false);
                 Refusal.unless(
                         server.isPresent() && server.equals(clients.running()),
+                        REFUSED,
                         "ZooKeeper lost its leader during the snapshot.");
                 return report();
             } catch (IOException e) {

@@ -1,5 +1,7 @@
 package meridian.zookeeper.process;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -95,6 +97,7 @@ record LocalClient(Clients clients) {
                 case DELETE_TREE ->
                     Refusal.unless(
                             !path.equals("/") && ZKUtil.deleteRecursive(client, path, DELETES_PER_BATCH),
+                            REFUSED,
                             "Not all znodes could be deleted.");
             }
             return ZkApi.Znode.ABSENT;

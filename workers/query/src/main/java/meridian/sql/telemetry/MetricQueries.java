@@ -1,5 +1,8 @@
 package meridian.sql.telemetry;
 
+import static meridian.server.Refusal.Code.INVALID;
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
@@ -66,6 +69,7 @@ final class MetricQueries {
                 search.statistic(), metric.statistics().getFirst());
         Refusal.unless(
                 metric.statistics().contains(statistic),
+                INVALID,
                 "The statistics of a %s are %s."
                         .formatted(
                                 Kind.written(metric.type()),
@@ -73,6 +77,7 @@ final class MetricQueries {
         points.and("metric_type = ?", Kind.written(metric.type()));
         Refusal.unless(
                 Long.parseLong(database.texts("SELECT count(*) " + points).getFirst()) <= POINTS_MAX,
+                REFUSED,
                 "The metric has more than " + POINTS_MAX
                         + " points in this time: select a shorter one, or fewer series.");
         String sql = """

@@ -1,5 +1,7 @@
 package meridian.sql.telemetry;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
@@ -151,7 +153,9 @@ final class MetricSteps {
             step.sum += share * sum;
             buckets.forEach((bucket, count) -> step.buckets.merge(bucket, share * count, Double::sum));
             Refusal.unless(
-                    step.buckets.size() <= BUCKETS_MAX, "The series have too many different buckets: select fewer.");
+                    step.buckets.size() <= BUCKETS_MAX,
+                    REFUSED,
+                    "The series have too many different buckets: select fewer.");
             lastStepIncrease = (stepOf(from) == lastStep ? lastStepIncrease : 0) + share * increase;
             lastStep = stepOf(from);
         }

@@ -1,5 +1,7 @@
 package meridian.sql.telemetry;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import meridian.server.Refusal;
 import meridian.sql.DuckDb;
 import meridian.telemetry.api.TelemetryWorkerApi;
@@ -34,7 +36,7 @@ final class Selection {
     Selection withAttribute(String column, @Nullable String pair) {
         if (pair != null) {
             String[] parts = pair.split("=", 2);
-            Refusal.unless(parts.length == 2, "An attribute is written as KEY=VALUE.");
+            Refusal.unless(parts.length == 2, INVALID, "An attribute is written as KEY=VALUE.");
             sql.append(" AND ")
                     .append(attribute(column, parts[0]))
                     .append(" = ")
@@ -51,7 +53,7 @@ final class Selection {
     }
 
     private static String literal(Object value) {
-        Refusal.unless(value.toString().indexOf('\0') < 0, "A search cannot contain a NUL character.");
+        Refusal.unless(value.toString().indexOf('\0') < 0, INVALID, "A search cannot contain a NUL character.");
         return DuckDb.literal(value);
     }
 

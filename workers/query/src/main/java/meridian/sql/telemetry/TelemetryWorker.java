@@ -1,5 +1,7 @@
 package meridian.sql.telemetry;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -73,9 +75,11 @@ public final class TelemetryWorker {
                         .get();
             } catch (ExecutionException e) {
                 throw new Refusal(
+                        REFUSED,
                         e.getCause() instanceof SqlError error && error.isOutOfMemory()
                                 ? "It needs more than telemetry.worker-memory."
-                                : Tasks.messageOf(e));
+                                : Tasks.messageOf(e),
+                        e);
             }
         });
     }
