@@ -2,6 +2,7 @@ package meridian.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -163,12 +165,23 @@ final class StoredTypes {
         } else if (type instanceof Class<?> plain && parts.add(plain)) {
             if (plain.isArray()) {
                 addParts(plain.componentType(), parts);
+            } else if (storedAs(plain).isPresent()) {
+                parts.remove(plain);
+                addParts(storedAs(plain).get(), parts);
             } else if (plain.isRecord()) {
                 Stream.of(plain.getRecordComponents()).forEach(field -> addParts(field.getGenericType(), parts));
             } else if (plain.isSealed() && !plain.isEnum()) {
                 Stream.of(plain.getPermittedSubclasses()).forEach(each -> addParts(each, parts));
             }
         }
+    }
+
+    /** Returns the type that stands for this one in JSON, if it has a {@link JsonValue}. An enum's constants need their samples anyway. */
+    private static Optional<Type> storedAs(Class<?> type) {
+        return Stream.of(type.getMethods())
+                .filter(method -> !type.isEnum() && method.isAnnotationPresent(JsonValue.class))
+                .map(Method::getGenericReturnType)
+                .findFirst();
     }
 
     private void findBinary(Class<?> type, MethodModel method, List<CodeElement> code) throws NoSuchMethodException {

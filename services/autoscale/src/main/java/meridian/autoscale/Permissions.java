@@ -7,7 +7,6 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Signal;
-import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.base.Bytes;
@@ -34,12 +33,12 @@ final class Permissions {
     static Optional<String> denial(Authorizer user, Target target) {
         return Denials.of(user, of(target))
                 .or(() -> Denials.ofOwner(user, "the process driver")
-                        .filter(_ -> target.workload() instanceof ProcessSpec));
+                        .filter(_ -> target.workload() instanceof Workload.Processes));
     }
 
     static List<Permission> of(Target target) {
         Stream<Permission> driver = switch (target.workload()) {
-            case ProcessSpec _ -> Stream.empty();
+            case Workload.Processes _ -> Stream.empty();
             case Workload.Kubernetes workload -> Stream.of(on(ENDPOINT, Action.WRITE, workload.endpoint()));
             case Workload.Webhook webhook -> Stream.of(on(ENDPOINT, Action.WRITE, webhook.endpoint()));
             case Workload.Pipeline pipeline -> Stream.of(on("flow", Action.READ_WRITE, pipeline.name()));

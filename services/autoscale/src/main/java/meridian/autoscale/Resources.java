@@ -9,7 +9,7 @@ import meridian.autoscale.driver.PipelineDriver;
 import meridian.autoscale.driver.WebhookDriver;
 import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.ProcessDriver;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.cluster.Rpc;
@@ -51,7 +51,7 @@ record Resources(
     Driver driver(ScaleState.Entry entry) {
         Target target = entry.target();
         return switch (target.workload()) {
-            case ProcessSpec spec ->
+            case Workload.Processes(ProcessTemplate spec) ->
                 processDriver(target, spec, entry.definition().service());
             case Workload.Kubernetes workload ->
                 new KubernetesDriver(workload, endpoints.get(workload.endpoint()), target.timeout());
@@ -61,7 +61,7 @@ record Resources(
         };
     }
 
-    private Driver processDriver(Target target, ProcessSpec spec, @Nullable ServiceTarget service) {
+    private Driver processDriver(Target target, ProcessTemplate spec, @Nullable ServiceTarget service) {
         if (service != null) {
             for (var region : service.regions()) {
                 if (region.name().equals(self().region())) {

@@ -24,8 +24,9 @@ import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Fit;
 import meridian.autoscale.process.InstanceLogs;
 import meridian.autoscale.spec.FileErrors;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
+import meridian.autoscale.spec.Workload;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
@@ -152,7 +153,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
             return file.text();
         }
         Target target = Target.parse(file.text());
-        if (!(target.workload() instanceof ProcessSpec)) {
+        if (!(target.workload() instanceof Workload.Processes)) {
             Refusal.unless(
                     file.survive() == null, REFUSED, "Only the process driver places instances: remove --survive.");
             return YamlTree.withKey(
@@ -203,14 +204,13 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 target.workload().driver(),
                 "the driver cannot be changed; delete the target first");
 
-        if (target.workload() instanceof ProcessSpec process) {
-            agent.requireNoCredentials(process.command(), process);
-        }
-        String user = target.workload() instanceof ProcessSpec process ? process.account() : null;
-        if (user != null) {
+        if (target.workload() instanceof Workload.Processes(ProcessTemplate process)) {
+            agent.requireNoCredentials(process);
+            String user = process.account();
             Access access = node.access().state();
             errors.require(
-                    !access.enabled()
+                    user == null
+                            || !access.enabled()
                             || newUsers.contains(user)
                             || access.user(user).isPresent(),
                     "process.account",
@@ -246,7 +246,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         Map<NodeId, Abilities> known =
                 abilities.callEach(members, true, TIMEOUT).join();
         errors.require(
-                !(target.workload() instanceof ProcessSpec)
+                !(target.workload() instanceof Workload.Processes)
                         || known.isEmpty()
                         || known.values().stream().anyMatch(Abilities::processes),
                 "process",
@@ -406,7 +406,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     }
 
     private String[] logs(Request request, ScaleApi.Tail tail) {
-        if (!(find(request, Action.READ, tail.name()).target().workload() instanceof ProcessSpec)) {
+        if (!(find(request, Action.READ, tail.name()).target().workload() instanceof Workload.Processes)) {
             throw new Refusal(REFUSED, "Only the process driver keeps logs.");
         }
         return agent.logs()

@@ -1,7 +1,7 @@
 package meridian.autoscale;
 
 import java.util.List;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceTarget(String name, String policy, List<Region> regions) {
     /** @param canary of which the region runs one instance, besides those that the policy wants */
     public record Region(
-            String name, ProcessSpec process, @Nullable ProcessSpec canary) {}
+            String name, ProcessTemplate process, @Nullable ProcessTemplate canary) {}
 
     /** Returns the name of a service's target, which is also that of the log of a service or a job. */
     public static String nameOf(String application, String service) {

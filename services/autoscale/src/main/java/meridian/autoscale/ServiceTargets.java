@@ -14,7 +14,7 @@ import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Capacity;
 import meridian.autoscale.process.Fit;
 import meridian.autoscale.spec.ApplicationQuota;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.base.NodeId;
 import meridian.cluster.JsonRow;
@@ -115,7 +115,7 @@ public final class ServiceTargets {
     public List<String> problems(
             String application,
             List<ServiceTarget> wanted,
-            Map<String, Map<String, ProcessSpec>> runs,
+            Map<String, Map<String, ProcessTemplate>> runs,
             Optional<ApplicationQuota> quota) {
         List<ScaleState.Entry> others = state.all().stream()
                 .filter(each -> !each.name().startsWith(ServiceTarget.nameOf(application, "")))
@@ -140,7 +140,7 @@ public final class ServiceTargets {
                         .filter(each -> each.regionNames().contains(region))
                         .map(ServiceTarget::target)
                         .toList();
-                Map<String, ProcessSpec> ownRuns = runs.getOrDefault(region, Map.of());
+                Map<String, ProcessTemplate> ownRuns = runs.getOrDefault(region, Map.of());
                 Optional<String> problem = fit.problem(own, ownRuns);
                 if (problem.isEmpty() && quota.isPresent()) {
                     problem = Fit.ofQuota(region, capacities.values(), quota.get())

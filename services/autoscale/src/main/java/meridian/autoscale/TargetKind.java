@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
+import meridian.autoscale.spec.Workload;
 import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
@@ -60,7 +60,7 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
     }
 
     static List<String> regions(Target target, VoterPlacement placement, List<Site> sites) {
-        return target.workload() instanceof ProcessSpec
+        return target.workload() instanceof Workload.Processes
                 ? regionsOfProcesses(placement, sites)
                 : List.of(placement.home());
     }

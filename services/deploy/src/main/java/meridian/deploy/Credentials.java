@@ -16,13 +16,12 @@ import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
 import meridian.autoscale.process.Agent;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
 import meridian.base.Hashes;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
 import meridian.component.SingleSignOn;
 import meridian.component.api.Request;
-import meridian.deploy.spec.Program;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Deployment;
 import meridian.node.application.ApplicationFile;
@@ -178,9 +177,13 @@ final class Credentials {
     private static Set<String> fingerprints(Programs programs) {
         Set<String> hashes = new TreeSet<>();
         programs.processes().forEach((name, process) -> {
-            ProcessSpec.Origin origin = Program.originOf(process);
+            Origin origin = process.origin();
             Object code = Arrays.asList(
-                    name, process.command(), new TreeMap<>(process.env()), origin.build(), origin.image());
+                    name,
+                    process.spec().command(),
+                    new TreeMap<>(process.spec().env()),
+                    origin.build(),
+                    origin.image());
             hashes.add(HexFormat.of().formatHex(Hashes.sha256().digest(Json.encode(code))));
         });
         return hashes;

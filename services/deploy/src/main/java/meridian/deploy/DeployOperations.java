@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import meridian.access.Permission.Action;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.process.InstanceLogs;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Spelling;
 import meridian.cluster.ResidencyTable;
 import meridian.component.api.Declaration;
@@ -131,7 +131,7 @@ final class DeployOperations {
     private void registerUploads(Endpoints api) {
         api.read(DeployApi.SECRETS, (request, name) -> {
             request.require(Releases.PERMISSION, Action.READ, name);
-            Map<String, ProcessSpec> processes =
+            Map<String, ReleaseProcess> processes =
                     state.current(valid(name)).programs().processes();
             return parts.secrets().of(name).entrySet().stream()
                     .map(each -> new DeployApi.SecretSummary(
@@ -140,7 +140,8 @@ final class DeployOperations {
                             each.getValue().number(),
                             each.getValue().author(),
                             processes.entrySet().stream()
-                                    .filter(process -> Program.originOf(process.getValue())
+                                    .filter(process -> process.getValue()
+                                            .origin()
                                             .secrets()
                                             .containsKey(each.getKey()))
                                     .map(Map.Entry::getKey)

@@ -12,9 +12,11 @@ import meridian.access.Authorizer;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
 import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.Containers;
 import meridian.autoscale.spec.ApplicationQuota;
+import meridian.autoscale.spec.Origin;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.ServiceRoutes;
 import meridian.component.api.Request;
 import meridian.deploy.rollout.ReleaseChange;
@@ -42,18 +44,18 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         }
         next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
         Agent agent = parts.targets().agent();
-        for (ProcessSpec process : next.processes().values()) {
-            attempt(problems, () -> agent.requireNoCredentials(process.command(), process));
+        for (ReleaseProcess process : next.processes().values()) {
+            attempt(problems, () -> agent.requireNoCredentials(process));
         }
         for (Service service : next.services().values()) {
-            attempt(problems, () -> agent.requireNoCredentials(service.before(), service.process()));
+            attempt(problems, () -> agent.requireNoCredentials(service.process().withCommand(service.before())));
         }
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }
         Optional<ApplicationQuota> quota =
                 checksQuota ? Optional.of(agent.quotas().of(application)) : Optional.empty();
-        Map<String, Map<String, ProcessSpec>> runs = new TreeMap<>();
+        Map<String, Map<String, ProcessTemplate>> runs = new TreeMap<>();
         next.jobs()
                 .forEach((name, job) -> job.regions()
                         .forEach(region -> runs.computeIfAbsent(region, _ -> new TreeMap<>())
@@ -78,11 +80,10 @@ record ReleaseChecks(Parts parts, Request request, String application) {
     private List<String> denials(Programs current, Programs next) {
         List<String> denials = new ArrayList<>();
         next.processes().forEach((name, process) -> {
-            ProcessSpec.Allowance wanted = process.allowance().withCpus(0);
-            boolean isGranted = wanted.equals(ProcessSpec.Allowance.DEFAULT)
-                    || Optional.ofNullable(current.processes().get(name))
-                            .filter(old -> old.allowance().withCpus(0).equals(wanted))
-                            .isPresent();
+            ReleaseProcess old = current.processes().get(name);
+            ProcessSpec.Allowance wanted = sandboxOf(process);
+            boolean isGranted =
+                    wanted.equals(ProcessSpec.Allowance.DEFAULT) || (old != null && wanted.equals(sandboxOf(old)));
             if (!isGranted) {
                 denials.add("Permission denied: changing the sandbox of " + name + " requires the root role.");
             }
@@ -107,10 +108,15 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         return denials;
     }
 
+    /** Leaves out the limit of CPUs, which every user may change. */
+    private static ProcessSpec.Allowance sandboxOf(ReleaseProcess process) {
+        return process.spec().limits().sandbox().withCpus(0);
+    }
+
     private static Stream<String> repositories(Programs programs) {
         return programs.origins()
                 .flatMap(origin -> Stream.ofNullable(origin.image()))
-                .map(Containers::repositoryOf);
+                .map(Origin::repositoryOf);
     }
 
     private static boolean isSame(ServiceRoutes.Route one, ServiceRoutes.Route other) {

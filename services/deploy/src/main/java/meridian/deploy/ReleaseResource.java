@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.autoscale.process.Agent;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.base.Spelling;
@@ -73,8 +73,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 .rpc(
                         Rpc.Spec.of("deploy-has-processes", String.class, Boolean.class),
                         application -> agent.specs().stream()
-                                .flatMap(spec -> Stream.ofNullable(spec.origin()))
-                                .anyMatch(origin -> origin.application().equals(application)));
+                                .anyMatch(each -> each.application().equals(Optional.of(application))));
     }
 
     @Override
@@ -185,8 +184,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 BUSY, "Another release of \"" + application + "\" is in progress: try again when it has ended.");
     }
 
-    private ProcessSpec.Origin pinned(
-            ProcessSpec.Origin origin, Map<String, String> images, Consumer<String> progress) {
+    private Origin pinned(Origin origin, Map<String, String> images, Consumer<String> progress) {
         String image = origin.image();
         if (image == null) {
             return origin;
@@ -205,7 +203,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 throw new Refusal(REFUSED, "Failed to resolve the image on " + node + ": " + Tasks.messageOf(e), e);
             }
         });
-        return new ProcessSpec.Origin(origin.application(), origin.release(), null, reference, origin.secrets());
+        return origin.withImage(reference);
     }
 
     private String pinHere(String image) {

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.ReleaseInputs;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.NodeId;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
@@ -33,7 +34,6 @@ import meridian.component.RunningComponent;
 import meridian.component.Telemetry;
 import meridian.deploy.build.BuildCache;
 import meridian.deploy.run.Runner;
-import meridian.deploy.spec.Program;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
@@ -197,7 +197,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                 Programs programs = state.release(application, number).programs();
                 programs.processes().forEach((name, process) -> {
                     if (programs.regionsOf(name).contains(node.cluster().self().region())) {
-                        BuildCache.Key.of(Program.originOf(process)).ifPresent(wanted::add);
+                        BuildCache.Key.of(process.origin()).ifPresent(wanted::add);
                     }
                 });
             }
@@ -206,10 +206,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
             wanted.stream().filter(key -> state.isStarted(key.application())).forEach(cache::fetch);
         }
         cache.retain(() -> Stream.concat(
-                        wanted.stream(),
-                        agent.specs().stream()
-                                .flatMap(spec -> Stream.ofNullable(spec.origin()))
-                                .flatMap(origin -> BuildCache.Key.of(origin).stream()))
+                        wanted.stream(), originsHere().flatMap(origin -> BuildCache.Key.of(origin).stream()))
                 .collect(Collectors.toSet()));
         // A release that began since the first read may have logs already.
         agent.logs()
@@ -224,15 +221,18 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     /** A release from before the residency may name this region. */
-    private void requireAllowedHere(ProcessSpec.Origin origin) {
+    private void requireAllowedHere(Origin origin) {
         Refusal.unless(
                 isAllowedHere(origin.application()), REFUSED, "this region is not in the application's residency");
     }
 
     private Stream<String> applicationsWithProcesses() {
+        return originsHere().map(Origin::application);
+    }
+
+    private Stream<Origin> originsHere() {
         return agent.specs().stream()
-                .flatMap(spec -> Stream.ofNullable(spec.origin()))
-                .map(ProcessSpec.Origin::application);
+                .flatMap(each -> each instanceof ReleaseProcess process ? Stream.of(process.origin()) : Stream.empty());
     }
 
     @Override
@@ -278,7 +278,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     @Override
-    public Path folder(ProcessSpec.Origin origin) throws InterruptedException {
+    public Path folder(Origin origin) throws InterruptedException {
         requireAllowedHere(origin);
         Optional<BuildCache.Key> build = BuildCache.Key.of(origin);
         try {
@@ -292,7 +292,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     @Override
-    public Map<String, String> secrets(ProcessSpec.Origin origin) {
+    public Map<String, String> secrets(Origin origin) {
         requireAllowedHere(origin);
         return parts.secrets().values(origin);
     }

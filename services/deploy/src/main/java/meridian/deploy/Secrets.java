@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Encryption;
@@ -92,7 +92,7 @@ final class Secrets {
     }
 
     /** Returns the origin with the newest versions of its secrets. */
-    ProcessSpec.Origin newest(ProcessSpec.Origin origin) {
+    Origin newest(Origin origin) {
         Map<String, Long> versions = new TreeMap<>(origin.secrets());
         versions.replaceAll((name, _) -> row(origin.application(), name)
                 .get()
@@ -103,10 +103,10 @@ final class Secrets {
                 .versions
                 .getLast()
                 .number);
-        return new ProcessSpec.Origin(origin.application(), origin.release(), origin.build(), origin.image(), versions);
+        return origin.withSecrets(versions);
     }
 
-    Map<String, String> values(ProcessSpec.Origin origin) {
+    Map<String, String> values(Origin origin) {
         Map<String, String> values = new HashMap<>();
         origin.secrets().forEach((name, number) -> {
             Version version = row(origin.application(), name).get().stream()

@@ -15,7 +15,7 @@ import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.autoscale.process.InstanceLogs;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.GatewayLoad;
 import meridian.component.ServiceRoutes;
 import meridian.deploy.spec.Job;
@@ -90,8 +90,8 @@ public final class StatusReader {
         return sources;
     }
 
-    private static String sourceOf(ProcessSpec process) {
-        return Optional.ofNullable(Program.originOf(process).build())
+    private static String sourceOf(ReleaseProcess process) {
+        return Optional.ofNullable(process.origin().build())
                 .map(hash -> Program.HASH_PREFIX + hash)
                 .or(process::image)
                 .map(source -> source.replaceFirst("(sha256:\\p{XDigit}{" + HASH_LENGTH_SHOWN + "}).*", "$1"))

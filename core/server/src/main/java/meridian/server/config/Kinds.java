@@ -62,6 +62,16 @@ public final class Kinds {
 
     private Kinds() {}
 
+    /** Returns the kind of the texts that match a regular expression. */
+    public static Kind<String> matching(String regex, String expects, String example) {
+        return Kind.of(expects, example, text -> {
+            if (!text.matches(regex)) {
+                throw new IllegalArgumentException("not " + expects);
+            }
+            return text;
+        });
+    }
+
     /** A number within inclusive bounds. */
     public static Kind<Integer> number(String expects, int least, int most) {
         return new Kind<>(expects, String.valueOf(least), "integer", List.of(), text -> {

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
@@ -136,25 +137,24 @@ public final class Agent implements AutoCloseable {
     }
 
     /** Refuses a command that would contain a secret of the process, or a credential of its account. */
-    public void requireNoCredentials(List<String> command, ProcessSpec spec) {
+    public void requireNoCredentials(ProcessTemplate template) {
         Set<String> credentials = new HashSet<>();
-        if (spec.account() != null) {
+        if (template.account() != null) {
             credentials.addAll(clientVariables.namesOfCredentials());
         }
-        ProcessSpec.Origin origin = spec.origin();
-        if (origin != null) {
-            credentials.addAll(origin.secrets().keySet());
+        if (template instanceof ReleaseProcess process) {
+            credentials.addAll(process.origin().secrets().keySet());
         }
-        Expansion.requireNoCredentials(command, spec.env(), credentials);
+        Expansion.requireNoCredentials(template.spec(), credentials);
     }
 
     /** Returns those of this node's instances and runs. */
-    public List<ProcessSpec> specs() {
+    public List<ProcessTemplate> specs() {
         return Stream.concat(
                         processes.values().stream()
                                 .filter(each -> each.phase() != Phase.STOPPED)
-                                .map(each -> each.spec),
-                        executions.stream().map(each -> each.spec))
+                                .map(each -> each.template),
+                        executions.stream().map(each -> each.template))
                 .toList();
     }
 
@@ -179,28 +179,29 @@ public final class Agent implements AutoCloseable {
     /** Returns how many more processes of a target fit on this node, and into the quota of its application. */
     private int slots(String target, Capacity need) {
         Capacity total = capacity();
-        List<ProcessSpec> running = specs();
+        List<ProcessTemplate> running = specs();
         int slots = remainder(total, running.stream()).slots(need);
         if (!ServiceTarget.isOne(target)) {
             return slots;
         }
         String application = target.substring(0, target.indexOf('.'));
-        Stream<ProcessSpec> own = running.stream().filter(each -> application.equals(each.application()));
+        Stream<ProcessTemplate> own =
+                running.stream().filter(each -> each.application().equals(Optional.of(application)));
         return Math.min(slots, remainder(quotas.of(application).of(total), own).slots(need));
     }
 
-    private static Capacity remainder(Capacity total, Stream<ProcessSpec> running) {
+    private static Capacity remainder(Capacity total, Stream<ProcessTemplate> running) {
         return running.map(Capacity::neededBy).reduce(total, Capacity::minus);
     }
 
     /** Returns whether this node could start such a process now. */
-    public boolean hasRoom(String target, ProcessSpec spec) {
+    public boolean hasRoom(String target, ProcessTemplate spec) {
         return slots(target, Capacity.neededBy(spec)) > 0;
     }
 
     /** Returns how many such processes each of the nodes could start now; nothing for one that does not respond. */
-    public Map<NodeId, Integer> freeSlots(Collection<NodeId> nodes, ProcessSpec spec) {
-        String target = ServiceTarget.nameOf(spec.application(), "");
+    public Map<NodeId, Integer> freeSlots(Collection<NodeId> nodes, ProcessTemplate spec) {
+        String target = ServiceTarget.nameOf(spec.application().orElseThrow(), "");
         return reports(nodes, new Query(target, false, Capacity.neededBy(spec))).entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().free));
     }
@@ -212,7 +213,7 @@ public final class Agent implements AutoCloseable {
      * @param confirm returns whether the cluster still wants it to run here, by a linearizable read
      */
     public synchronized Execution execute(
-            String log, String id, ProcessSpec spec, Duration lease, BooleanSupplier confirm) {
+            String log, String id, ProcessTemplate spec, Duration lease, BooleanSupplier confirm) {
         Execution execution = new Execution(this, log, id, spec, lease, confirm);
         executions.add(execution);
         execution.outcome().thenRun(() -> {
@@ -249,10 +250,8 @@ public final class Agent implements AutoCloseable {
 
     private synchronized void follow(Map<String, Fleet> current) {
         fleets = current;
-        quotas.refresh(specs().stream()
-                .map(ProcessSpec::application)
-                .filter(name -> !name.isEmpty())
-                .collect(Collectors.toSet()));
+        quotas.refresh(
+                specs().stream().flatMap(each -> each.application().stream()).collect(Collectors.toSet()));
         processes.values().removeIf(each -> each.phase() == Phase.STOPPED);
         ports.keySet().retainAll(processes.keySet());
         Set<String> wanted = new HashSet<>();

@@ -1,6 +1,7 @@
 package meridian.autoscale.process;
 
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 
 /**
  * What a node has for instances, or what instances need.
@@ -9,12 +10,13 @@ import meridian.autoscale.spec.ProcessSpec;
  */
 public record Capacity(int instances, long memoryBytes, long milliCpus, boolean containers) {
     /** A process without a limit reserves nothing. */
-    public static Capacity neededBy(ProcessSpec spec) {
+    public static Capacity neededBy(ProcessTemplate template) {
+        ProcessSpec.Limits limits = template.spec().limits();
         return new Capacity(
                 1,
-                spec.memoryBytes() == Long.MAX_VALUE ? 0 : spec.memoryBytes(),
-                Math.round(spec.allowance().cpus() * 1000),
-                spec.image().isPresent());
+                limits.memoryBytes() == ProcessSpec.UNLIMITED ? 0 : limits.memoryBytes(),
+                Math.round(limits.sandbox().cpus() * 1000),
+                template.image().isPresent());
     }
 
     Capacity minus(Capacity used) {

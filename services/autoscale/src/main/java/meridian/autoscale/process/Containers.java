@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.autoscale.spec.Origin;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Machine;
@@ -52,7 +54,7 @@ public final class Containers {
         if (!image.startsWith("localhost/")) {
             var _ = run(PULL_TIMEOUT, "pull", "--quiet", image);
         }
-        String repository = repositoryOf(image);
+        String repository = Origin.repositoryOf(image);
         List<String> names = List.of(
                 run(TIMEOUT, "image", "inspect", "--format", "{{.Id}}{{range .RepoDigests}} {{.}}{{end}}", image)
                         .split("\\s+"));
@@ -72,11 +74,6 @@ public final class Containers {
                 .orElse(names.getFirst());
     }
 
-    /** Returns a reference without its tag and its digest. */
-    public static String repositoryOf(String image) {
-        return image.replaceFirst("[:@][^/]*$", "");
-    }
-
     /** Pulls the image unless the node has it, so that the download does not count as the instance's start. */
     void fetch(String image) throws InterruptedException {
         try {
@@ -91,7 +88,8 @@ public final class Containers {
      *
      * @param files a folder that the container can read, at the same path
      */
-    List<String> command(String name, ProcessSpec spec, Path files, List<String> arguments) {
+    List<String> command(String name, ProcessTemplate template, Path files, List<String> arguments) {
+        ProcessSpec.Allowance allowance = template.spec().limits().sandbox();
         List<String> command =
                 new ArrayList<>(List.of("sh", "-c", WITH_VARIABLES, "sh", config.containerRuntime(), "run", "--rm"));
         BiConsumer<String, Object> option = (key, value) -> command.add(key + "=" + value);
@@ -106,18 +104,18 @@ public final class Containers {
         // It shares the node's network.
         option.accept("--cap-drop", "NET_RAW");
         option.accept("--cap-drop", "NET_BIND_SERVICE");
-        option.accept("--pids-limit", spec.allowance().tasks());
-        Capacity need = Capacity.neededBy(spec);
+        option.accept("--pids-limit", allowance.tasks());
+        Capacity need = Capacity.neededBy(template);
         if (need.memoryBytes() > 0) {
             option.accept("--memory", need.memoryBytes());
         }
         if (need.milliCpus() > 0) {
-            option.accept("--cpus", spec.allowance().cpus());
+            option.accept("--cpus", allowance.cpus());
         }
-        spec.allowance().read().forEach(path -> option.accept("--volume", path + ":" + path + ":ro"));
-        spec.allowance().write().forEach(path -> option.accept("--volume", path + ":" + path));
+        allowance.read().forEach(path -> option.accept("--volume", path + ":" + path + ":ro"));
+        allowance.write().forEach(path -> option.accept("--volume", path + ":" + path));
         command.addAll(config.containerOptions());
-        command.add(spec.image().orElseThrow());
+        command.add(template.image().orElseThrow());
         command.addAll(arguments);
         return command;
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.base.Poll;
 import meridian.base.Ticker;
 import meridian.server.Refusal;
@@ -31,7 +32,8 @@ public final class Execution implements Supervisor.Program {
     /** A confirmation counts only if it took less than this part of the lease. */
     private static final int CONFIRMATIONS_PER_LEASE = 2;
 
-    final ProcessSpec spec;
+    final ProcessTemplate template;
+    private final ProcessSpec spec;
     private final Agent agent;
     private final String log;
     private final String id;
@@ -52,11 +54,12 @@ public final class Execution implements Supervisor.Program {
      */
     public record Outcome(@Nullable Integer exitCode, boolean leaseExpired, String message) {}
 
-    Execution(Agent agent, String log, String id, ProcessSpec spec, Duration lease, BooleanSupplier confirm) {
+    Execution(Agent agent, String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
         this.agent = agent;
         this.log = log;
         this.id = id;
-        this.spec = spec;
+        this.template = template;
+        this.spec = template.spec();
         this.lease = lease;
         this.confirm = confirm;
         this.ticker = agent.node.environment().ticker();
@@ -70,7 +73,7 @@ public final class Execution implements Supervisor.Program {
 
     void start() {
         supervisor.complete(Supervisor.start(
-                new Supervisor.Settings(id, spec.memoryBytes(), RENEWAL_INTERVAL),
+                new Supervisor.Settings(id, spec.limits().memoryBytes(), RENEWAL_INTERVAL),
                 this,
                 agent.node.environment(),
                 agent.node.sandboxes()));
@@ -84,7 +87,7 @@ public final class Execution implements Supervisor.Program {
     @Override
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         try {
-            launch = Optional.of(new Launch(agent, log, id, spec, 0, sandbox, this::log));
+            launch = Optional.of(new Launch(agent, log, id, template, 0, sandbox, this::log));
         } finally {
             sandbox.onEnd(() -> cleanedUp.complete(true));
         }
@@ -143,7 +146,7 @@ public final class Execution implements Supervisor.Program {
 
     @Override
     public boolean log(String line) {
-        agent.logs().write(log, id, spec, line);
+        agent.logs().write(log, id, template, line);
         return false;
     }
 
@@ -171,7 +174,7 @@ public final class Execution implements Supervisor.Program {
             Tasks.run(() -> {
                 process.ifPresent(running -> {
                     running.toHandle().destroy();
-                    Supervisor.awaitExit(running, Duration.ofMillis(spec.stopTimeoutMillis()));
+                    Supervisor.awaitExit(running, spec.timeouts().stop());
                 });
                 supervisor.join().close();
                 finish(new Outcome(null, false, "stopped"));

@@ -16,7 +16,7 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.server.Refusal;
 
 /** The variables and the command line of a process, in which each {@code $(NAME)} has been replaced. */
-public record Expansion(Map<String, String> variables, List<String> command) {
+record Expansion(Map<String, String> variables, List<String> command) {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
 
     /** Linux starts no program with a longer argument or variable. */
@@ -48,8 +48,9 @@ public record Expansion(Map<String, String> variables, List<String> command) {
      *
      * @param credentials the names of the secrets, and of the node's variables that contain a token or a password
      */
-    public static void requireNoCredentials(List<String> command, Map<String, String> env, Set<String> credentials) {
-        for (String name : referencesIn(command)) {
+    static void requireNoCredentials(ProcessSpec spec, Set<String> credentials) {
+        Map<String, String> env = spec.env();
+        for (String name : referencesIn(spec.command())) {
             Set<String> sources = env.containsKey(name) ? referencesIn(List.of(env.get(name))) : Set.of(name);
             if (!Collections.disjoint(sources, credentials)) {
                 throw new Refusal(

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.autoscale.spec.ApplicationQuota;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
+import meridian.autoscale.spec.Workload;
 import meridian.component.Formats;
 
 /** Checks whether the minimum sizes of targets fit on the nodes of a region, by placing each instance on the node with the most free slots. */
@@ -44,7 +45,7 @@ public final class Fit {
 
     /** Takes the capacity for a target that already runs, as far as there is any. */
     public void reserve(Target target) {
-        if (target.workload() instanceof ProcessSpec spec) {
+        if (target.workload() instanceof Workload.Processes(ProcessTemplate spec)) {
             var _ = place(Capacity.neededBy(spec), target.policy().min());
         }
     }
@@ -54,7 +55,7 @@ public final class Fit {
      *
      * @param runs processes that start at times, by name
      */
-    public Optional<String> problem(List<Target> targets, Map<String, ProcessSpec> runs) {
+    public Optional<String> problem(List<Target> targets, Map<String, ProcessTemplate> runs) {
         if (!isEnabled) {
             return Optional.of(free.isEmpty() ? "the cluster has no node in " + region : disabledIn(region));
         }
@@ -67,7 +68,7 @@ public final class Fit {
                         target.name(), "its " + Formats.count(target.policy().min(), "instance"), needOf(target)));
             }
         }
-        for (Map.Entry<String, ProcessSpec> run : runs.entrySet()) {
+        for (Map.Entry<String, ProcessTemplate> run : runs.entrySet()) {
             Capacity need = Capacity.neededBy(run.getValue());
             if (free.stream().allMatch(node -> node.slots(need) == 0)) {
                 return Optional.of(describe(run.getKey(), "a run", need));
@@ -80,7 +81,7 @@ public final class Fit {
     }
 
     private static Capacity needOf(Target target) {
-        return Capacity.neededBy((ProcessSpec) target.workload());
+        return Capacity.neededBy(((Workload.Processes) target.workload()).template());
     }
 
     private boolean place(Capacity need, int count) {

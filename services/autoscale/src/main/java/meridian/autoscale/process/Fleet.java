@@ -3,14 +3,14 @@ package meridian.autoscale.process;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 
 /**
  * The instances of a target in a region: written by the controller, and followed by the agents.
  *
  * @param specs of these instances, by their version
  */
-record Fleet(List<Assignment> assignments, Map<Integer, ProcessSpec> specs) {
+record Fleet(List<Assignment> assignments, Map<Integer, ProcessTemplate> specs) {
     static final Fleet EMPTY = new Fleet(List.of(), Map.of());
 
     /**
@@ -27,7 +27,7 @@ record Fleet(List<Assignment> assignments, Map<Integer, ProcessSpec> specs) {
         }
     }
 
-    ProcessSpec specOf(Assignment assignment) {
+    ProcessTemplate specOf(Assignment assignment) {
         return Objects.requireNonNull(specs.get(assignment.version));
     }
 }

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.autoscale.process.Fleet.Assignment;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.cluster.Site;
 
 /** Computes the next {@link Fleet}. It replaces one instance at a time, and never exceeds the maximum for that. A canary is one further instance, which counts for no size. */
 final class FleetPlan {
-    private final Map<Integer, ProcessSpec> specs;
+    private final Map<Integer, ProcessTemplate> specs;
     private final int version;
     private final Map<String, Host> hosts;
     private final Map<String, Phase> phases;
@@ -37,8 +37,8 @@ final class FleetPlan {
      */
     FleetPlan(
             Fleet fleet,
-            ProcessSpec spec,
-            Optional<ProcessSpec> canary,
+            ProcessTemplate spec,
+            Optional<ProcessTemplate> canary,
             Map<String, Host> hosts,
             Map<String, Phase> phases) {
         this.specs = new TreeMap<>(fleet.specs());
@@ -60,7 +60,7 @@ final class FleetPlan {
         all.removeAll(canaries);
     }
 
-    private int versionOf(ProcessSpec spec) {
+    private int versionOf(ProcessTemplate spec) {
         int found = specs.keySet().stream()
                 .filter(each -> spec.equals(specs.get(each)))
                 .findFirst()

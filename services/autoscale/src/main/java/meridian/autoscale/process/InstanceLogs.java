@@ -21,7 +21,9 @@ import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.TargetKind;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ProcessTemplate;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.LineLog;
@@ -83,19 +85,22 @@ public final class InstanceLogs implements AutoCloseable {
     }
 
     /** Keeps a line of output, and passes that of an application on to its telemetry. */
-    void write(String target, String instance, ProcessSpec spec, String line) {
+    void write(String target, String instance, ProcessTemplate template, String line) {
         append(target, instance, line);
         node.services()
                 .find(Telemetry.class)
-                .ifPresent(telemetry -> sourceOf(target, instance, spec)
+                .ifPresent(telemetry -> sourceOf(target, instance, template)
                         .ifPresent(source -> telemetry.output(source, line.stripTrailing())));
     }
 
     /** Returns nothing for a process that is not of an application. */
-    static Optional<Telemetry.Source> sourceOf(String target, String instance, ProcessSpec spec) {
-        return Optional.ofNullable(spec.origin())
-                .map(origin -> new Telemetry.Source(
-                        origin.application(), target.substring(target.indexOf('.') + 1), instance, origin.release()));
+    static Optional<Telemetry.Source> sourceOf(String target, String instance, ProcessTemplate template) {
+        if (!(template instanceof ReleaseProcess process)) {
+            return Optional.empty();
+        }
+        Origin origin = process.origin();
+        return Optional.of(new Telemetry.Source(
+                origin.application(), target.substring(target.indexOf('.') + 1), instance, origin.release()));
     }
 
     /** Drops the line if the disk is nearly full: the instance must not block. */

@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.PlainProcess;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.DiskReserve;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
@@ -47,6 +51,7 @@ final class Launch {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final Agent agent;
+    private final ProcessTemplate template;
     private final ProcessSpec spec;
     private final String container;
     private final String item;
@@ -64,39 +69,49 @@ final class Launch {
      *
      * @param port 0 for none
      */
-    Launch(Agent agent, String target, String id, ProcessSpec spec, int port, Sandbox sandbox, Consumer<String> log)
+    Launch(
+            Agent agent,
+            String target,
+            String id,
+            ProcessTemplate template,
+            int port,
+            Sandbox sandbox,
+            Consumer<String> log)
             throws InterruptedException {
         this.agent = agent;
-        this.spec = spec;
+        this.template = template;
+        this.spec = template.spec();
         this.container = "meridian-" + id + "-"
                 + Long.toHexString(agent.node.environment().randomness().nextLong());
-        this.item = itemOf(target, spec, port == 0);
+        this.item = itemOf(target, template, port == 0);
         sandbox.onEnd(this::started);
-        this.temporary = spec.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
+        this.temporary = template.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
         this.inputs = awaitInputs(log);
         // Who may read the logs of an application need not have its permissions.
-        Stream<String> credentials =
-                spec.origin() == null ? Stream.empty() : ClientVariables.credentialsIn(inputs.clientVariables);
+        Stream<String> credentials = template instanceof PlainProcess
+                ? Stream.empty()
+                : ClientVariables.credentialsIn(inputs.clientVariables);
         this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
         this.assigned = assignVariables(target, id, port);
         requireNoCredentialsInCommand();
-        if (spec.image().isPresent()) {
+        if (template.image().isPresent()) {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
         } else {
             confine(sandbox, port);
         }
-        if (spec.origin() != null) {
-            applyQuota(sandbox);
+        if (template instanceof ReleaseProcess process) {
+            applyQuota(sandbox, process.origin().application());
         }
     }
 
     /** Returns its name in the {@link Quarantine}. */
-    private static String itemOf(String target, ProcessSpec spec, boolean runsOnce) {
-        ProcessSpec.Origin origin = spec.origin();
-        if (origin == null) {
-            return "targets/" + target + "@" + Integer.toHexString(spec.hashCode());
-        }
-        return (runsOnce ? "runs/" : "services/") + target + "@" + origin.release();
+    private static String itemOf(String target, ProcessTemplate template, boolean runsOnce) {
+        return switch (template) {
+            case PlainProcess plain -> "targets/" + target + "@" + Integer.toHexString(plain.hashCode());
+            case ReleaseProcess process ->
+                (runsOnce ? "runs/" : "services/") + target + "@"
+                        + process.origin().release();
+        };
     }
 
     /** Any user of a container can read it, but no other user of the machine. */
@@ -117,7 +132,9 @@ final class Launch {
                 return fetchInputs();
             } catch (Refusal | SystemState.Unavailable | UncheckedIOException e) {
                 boolean isFinal = e instanceof Refusal refusal && refusal.code() != Refusal.Code.UNAVAILABLE;
-                if (isFinal || ticker.since(begun).toMillis() > spec.startTimeoutMillis()) {
+                if (isFinal
+                        || ticker.since(begun).toMillis()
+                                > spec.timeouts().start().toMillis()) {
                     throw e;
                 }
                 String reason = Tasks.messageOf(e);
@@ -134,30 +151,36 @@ final class Launch {
     }
 
     private Inputs fetchInputs() throws InterruptedException {
-        ProcessSpec.Origin origin = spec.origin();
-        Path directory = Path.of(spec.directory());
-        Map<String, String> secrets = Map.of();
-        if (origin != null) {
-            ReleaseInputs release = agent.node
-                    .services()
-                    .find(ReleaseInputs.class)
-                    .orElseThrow(() -> new Refusal(UNAVAILABLE, "the node is starting"));
-            directory = release.folder(origin);
-            secrets = release.secrets(origin);
+        return switch (template) {
+            case PlainProcess plain -> new Inputs(Path.of(plain.directory()), clientVariables(), Map.of());
+            case ReleaseProcess process -> fetchInputs(process.origin());
+        };
+    }
+
+    private Inputs fetchInputs(Origin origin) throws InterruptedException {
+        ReleaseInputs release = agent.node
+                .services()
+                .find(ReleaseInputs.class)
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "the node is starting"));
+        Path directory = release.folder(origin);
+        Map<String, String> secrets = release.secrets(origin);
+        String image = origin.image();
+        if (image != null) {
+            agent.containers().fetch(image);
         }
-        if (spec.image().isPresent()) {
-            agent.containers().fetch(spec.image().get());
-        }
-        String account = spec.account();
-        return new Inputs(
-                directory, account == null ? Map.of() : agent.clientVariables.of(account, temporary), secrets);
+        return new Inputs(directory, clientVariables(), secrets);
+    }
+
+    private Map<String, String> clientVariables() {
+        String account = template.account();
+        return account == null ? Map.of() : agent.clientVariables.of(account, temporary);
     }
 
     /** An earlier version has accepted releases that this refuses. */
     private void requireNoCredentialsInCommand() {
         Set<String> credentials = new HashSet<>(inputs.secrets.keySet());
         credentials.addAll(agent.clientVariables.namesOfCredentialsIn(inputs.clientVariables));
-        Expansion.requireNoCredentials(spec.command(), spec.env(), credentials);
+        Expansion.requireNoCredentials(spec, credentials);
     }
 
     /** Returns the variables that the node sets, and the secrets. */
@@ -167,12 +190,12 @@ final class Launch {
         if (port > 0) {
             assigned.put("PORT", Integer.toString(port));
         }
-        if (spec.account() != null) {
+        if (template.account() != null) {
             // This completes the settings for Spring Boot, which come with an account. With 0 it chooses a free port.
             assigned.put("SERVER_PORT", Integer.toString(port));
         }
         assigned.put("HOST", agent.address(port).host());
-        if (spec.image().isEmpty()) {
+        if (template.image().isEmpty()) {
             assigned.put("TMPDIR", temporary.toString());
             // A JVM ignores TMPDIR, and would fail to write to /tmp.
             assigned.merge("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary, (trust, own) -> trust + " " + own);
@@ -180,21 +203,23 @@ final class Launch {
         assigned.put("INSTANCE", id);
         assigned.put("NODE", site.node().name());
         assigned.put("REGION", site.region());
-        Optional.ofNullable(spec.origin())
-                .ifPresent(origin -> assigned.put("RELEASE", Integer.toString(origin.release())));
+        if (template instanceof ReleaseProcess process) {
+            assigned.put("RELEASE", Integer.toString(process.origin().release()));
+        }
         agent.node
                 .services()
                 .find(Telemetry.class)
-                .flatMap(telemetry -> InstanceLogs.sourceOf(target, id, spec).map(telemetry::variables))
+                .flatMap(
+                        telemetry -> InstanceLogs.sourceOf(target, id, template).map(telemetry::variables))
                 .ifPresent(assigned::putAll);
         assigned.putAll(inputs.secrets);
         return assigned;
     }
 
-    private void applyQuota(Sandbox sandbox) {
-        Quotas.Limits limits = agent.quotas().limitsOf(spec.application());
+    private void applyQuota(Sandbox sandbox, String application) {
+        Quotas.Limits limits = agent.quotas().limitsOf(application);
         DiskReserve reserve = agent.node.diskAlarm().reserve();
-        if (spec.image().isPresent()) {
+        if (template.image().isPresent()) {
             sandbox.disk(DiskLimit.ofContainer(
                     limits.temporaryFiles(), reserve, () -> agent.containers().writtenBytes(container)));
         } else {
@@ -202,7 +227,7 @@ final class Launch {
                     .disk(DiskLimit.ofFolder(
                             limits.temporaryFiles(),
                             reserve.in(temporary),
-                            spec.allowance().write().isEmpty()));
+                            spec.limits().sandbox().write().isEmpty()));
         }
     }
 
@@ -211,13 +236,13 @@ final class Launch {
         sandbox.inOwnSession().connectAnywhere().bind(port, 1).programsInPath();
         String program = spec.command().getFirst();
         // Otherwise a user who may only deploy could open any folder, by naming a file in it.
-        if (spec.origin() == null || !program.contains("/")) {
+        if (template instanceof PlainProcess || !program.contains("/")) {
             sandbox.program(program, inputs.directory);
         }
         if (inputs.directory.getParent() != null) {
             sandbox.read(inputs.directory);
         }
-        ProcessSpec.Allowance more = spec.allowance();
+        ProcessSpec.Allowance more = spec.limits().sandbox();
         more.read().stream().map(Path::of).forEach(sandbox::read);
         more.write().stream().map(Path::of).forEach(sandbox::writeAnything);
         more.ports().forEach(each -> sandbox.bind(each, 1));
@@ -236,14 +261,14 @@ final class Launch {
         List<String> words = expanded.command();
         ProcessBuilder builder =
                 new ProcessBuilder().directory(new File("/")).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        if (spec.image().isPresent()) {
+        if (template.image().isPresent()) {
             Containers runtime = agent.containers();
             Containers.passVariables(builder, variables);
             return builder.command(new ArrayList<>(ChildCommand.stoppingItsGroup(
                     Optional.empty(),
                     lease,
                     runtime.removal(container),
-                    runtime.command(container, spec, temporary, words))));
+                    runtime.command(container, template, temporary, words))));
         }
         List<String> command = Stream.concat(
                         Stream.of(
@@ -266,7 +291,7 @@ final class Launch {
     }
 
     boolean hasValidCredentials() {
-        return spec.account() == null || agent.clientVariables.areValid(inputs.clientVariables);
+        return template.account() == null || agent.clientVariables.areValid(inputs.clientVariables);
     }
 
     String redact(String line) {

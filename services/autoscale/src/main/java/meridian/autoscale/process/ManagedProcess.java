@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
@@ -48,7 +50,8 @@ final class ManagedProcess implements Supervisor.Program {
 
     final String target;
     final String id;
-    final ProcessSpec spec;
+    final ProcessTemplate template;
+    private final ProcessSpec spec;
     private final Agent agent;
     private final Ticker ticker;
     private final CompletableFuture<Supervisor> supervisor = new CompletableFuture<>();
@@ -62,17 +65,18 @@ final class ManagedProcess implements Supervisor.Program {
     private volatile String error = "";
     private volatile Optional<Run> run = Optional.empty();
 
-    ManagedProcess(Agent agent, String target, String id, ProcessSpec spec) {
+    ManagedProcess(Agent agent, String target, String id, ProcessTemplate template) {
         this.agent = agent;
         this.target = target;
         this.id = id;
-        this.spec = spec;
+        this.template = template;
+        this.spec = template.spec();
         this.ticker = agent.node.environment().ticker();
     }
 
     void start() {
         supervisor.complete(Supervisor.start(
-                new Supervisor.Settings(id, spec.memoryBytes(), CHECK_INTERVAL),
+                new Supervisor.Settings(id, spec.limits().memoryBytes(), CHECK_INTERVAL),
                 this,
                 agent.node.environment(),
                 agent.node.sandboxes()));
@@ -82,7 +86,7 @@ final class ManagedProcess implements Supervisor.Program {
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         enter(Phase.STARTING);
         port = agent.assignPort(id);
-        launch = Optional.of(new Launch(agent, target, id, spec, port, sandbox, this::log));
+        launch = Optional.of(new Launch(agent, target, id, template, port, sandbox, this::log));
         return spec.command();
     }
 
@@ -118,7 +122,7 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public boolean log(String line) {
-        agent.logs().write(target, id, spec, line);
+        agent.logs().write(target, id, template, line);
         return false;
     }
 
@@ -145,7 +149,7 @@ final class ManagedProcess implements Supervisor.Program {
     }
 
     Optional<ServiceDirectory.Registration> registration() {
-        return Optional.of(new ServiceDirectory.Registration(id, spec.service(), port))
+        return Optional.of(new ServiceDirectory.Registration(id, template.service(), port))
                 .filter(_ -> spec.listens() && phase() == Phase.READY);
     }
 
@@ -164,9 +168,7 @@ final class ManagedProcess implements Supervisor.Program {
                         .map(Run::cpuPercent)
                         .orElse(null),
                 recentFailures.get() > 1 ? error : unregistered.orElse(""),
-                Optional.ofNullable(spec.origin())
-                        .map(ProcessSpec.Origin::release)
-                        .orElse(null),
+                template instanceof ReleaseProcess process ? process.origin().release() : null,
                 spec.listens() && port > 0 ? agent.address(port).toString() : null);
     }
 
@@ -195,7 +197,7 @@ final class ManagedProcess implements Supervisor.Program {
         agent.deregister(port);
         while (used
                 && run.filter(each -> each.process.isAlive()).isPresent()
-                && ticker.since(begun).toMillis() < spec.drainTimeoutMillis()) {
+                && ticker.since(begun).toMillis() < spec.timeouts().drain().toMillis()) {
             LockSupport.parkNanos(DRAIN_POLL.toNanos());
             used = agent.isInUse(port);
         }
@@ -231,7 +233,7 @@ final class ManagedProcess implements Supervisor.Program {
                     enter(Phase.READY);
                     return;
                 }
-                if (ticker.since(begun).toMillis() > spec.startTimeoutMillis()) {
+                if (ticker.since(begun).toMillis() > spec.timeouts().start().toMillis()) {
                     throw new Refusal(REFUSED, "it passed no health check within start-timeout: " + failure.get());
                 }
             }
@@ -248,11 +250,11 @@ final class ManagedProcess implements Supervisor.Program {
             }
             Address address = agent.address(port);
             try (ProbeConnection connection = new ProbeConnection(address, CHECK_TIMEOUT, ticker)) {
-                int status = !spec.health().startsWith("/")
+                int status = !spec.health().isHttp()
                         ? HttpURLConnection.HTTP_OK
                         : new ProbeRequest(
                                         HttpMethod.GET,
-                                        spec.health(),
+                                        spec.health().check(),
                                         address.toString(),
                                         EmptyHttpHeaders.INSTANCE,
                                         Bytes.EMPTY,
@@ -302,7 +304,7 @@ final class ManagedProcess implements Supervisor.Program {
         }
 
         void awaitExit() {
-            Supervisor.awaitExit(process, Duration.ofMillis(spec.stopTimeoutMillis()));
+            Supervisor.awaitExit(process, spec.timeouts().stop());
         }
 
         @Override

@@ -15,7 +15,7 @@ import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.autoscale.policy.Signal;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
@@ -30,14 +30,15 @@ public final class ProcessDriver implements Driver {
     private final NodeContext node;
     private final Agent agent;
     private final Target target;
-    private final ProcessSpec spec;
-    private final Optional<ProcessSpec> canary;
+    private final ProcessTemplate spec;
+    private final Optional<ProcessTemplate> canary;
     private final JsonRow<Fleet> row;
     private Fleet fleet = Fleet.EMPTY;
     private @Nullable FleetPlan plan;
     private int desired;
 
-    public ProcessDriver(NodeContext node, Agent agent, Target target, ProcessSpec spec, Optional<ProcessSpec> canary) {
+    public ProcessDriver(
+            NodeContext node, Agent agent, Target target, ProcessTemplate spec, Optional<ProcessTemplate> canary) {
         this.canary = canary;
         this.node = node;
         this.agent = agent;
@@ -115,7 +116,7 @@ public final class ProcessDriver implements Driver {
             return Optional.of(new Condition(
                     Condition.State.QUOTA_EXCEEDED,
                     "no node of the region has room for an instance; see instances-max, memory-max and cpus-max in autoscale.process"
-                            + (spec.origin() == null ? "" : ", and the application's quota")));
+                            + (spec.application().isEmpty() ? "" : ", and the application's quota")));
         }
         return Optional.of(current.outdated().size())
                 .filter(count -> count > 0)
@@ -130,7 +131,7 @@ public final class ProcessDriver implements Driver {
                 .next(
                         size,
                         // A service has its replacement ready before an instance stops, also at its maximum.
-                        target.policy().max() + (spec.origin() == null ? 0 : 1),
+                        target.policy().max() + (spec.application().isEmpty() ? 0 : 1),
                         () -> target.name() + "-"
                                 + HexFormat.of()
                                         .toHexDigits(

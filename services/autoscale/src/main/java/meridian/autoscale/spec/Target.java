@@ -29,7 +29,7 @@ public record Target(
         Duration timeout,
         Duration signalAgeMax) {
     public static final Kind<String> NAME =
-            matching("[a-z][a-z0-9-]{0,47}", "a name of up to 48 lower-case letters, digits and dashes", "shop");
+            Kinds.matching("[a-z][a-z0-9-]{0,47}", "a name of up to 48 lower-case letters, digits and dashes", "shop");
     private static final List<String> DRIVERS = List.of("process", "kubernetes", "pipeline", "webhook");
     private static final int SIGNALS_MAX = 8;
     private static final int SCHEDULES_MAX = 16;
@@ -59,12 +59,13 @@ public record Target(
      * @param text the keys of its policy
      * @throws IllegalArgumentException with a line for each error
      */
-    public static Target ofService(String name, String text, ProcessSpec process) {
+    public static Target ofService(String name, String text, ProcessTemplate process) {
         Draft<Policy> draft = ConfigFile.draftUntrusted(
                 text,
                 fields -> Policy.readOfService(fields, new Signal.Owner(name.split("\\.", 2)[0], process.service())));
+        Workload workload = new Workload.Processes(process);
         Target target =
-                new Target(name, List.of(), process, draft.value(), process.interval(), TIMEOUT, SIGNAL_AGE_MAX);
+                new Target(name, List.of(), workload, draft.value(), workload.interval(), TIMEOUT, SIGNAL_AGE_MAX);
         FileErrors errors = new FileErrors(text, draft);
         target.validatePolicy(errors);
 
@@ -76,21 +77,12 @@ public record Target(
         return Description.of(Target::read, "Meridian autoscaling target");
     }
 
-    public static Kind<String> matching(String regex, String expects, String example) {
-        return Kind.of(expects, example, text -> {
-            if (!text.matches(regex)) {
-                throw new IllegalArgumentException("not " + expects);
-            }
-            return text;
-        });
-    }
-
     private static Target read(Fields fields) {
         String name = fields.required("name", NAME, "The target's name.");
         Workload workload = Stream.of(
                         fields.<Workload>optionalGroup(
                                 "process",
-                                inner -> ProcessSpec.read(inner, name),
+                                inner -> Workload.Processes.read(inner, name),
                                 "Runs copies of a command on the nodes."),
                         fields.<Workload>optionalGroup(
                                 "kubernetes", Workload.Kubernetes::read, "Scales a Kubernetes workload."),
@@ -154,7 +146,7 @@ public record Target(
                 "min",
                 "0 needs a signal that works without an instance");
         errors.require(
-                !errors.isSet("signals.cpu") || workload instanceof ProcessSpec,
+                !errors.isSet("signals.cpu") || workload instanceof Workload.Processes,
                 "signals.cpu",
                 "needs the process driver; use promql");
         errors.require(
@@ -168,7 +160,8 @@ public record Target(
                 regions.size() <= 1 || exclusiveResource().isEmpty(),
                 "regions",
                 "this driver takes one region; write a file for each");
-        if (workload instanceof ProcessSpec process) {
+        if (workload instanceof Workload.Processes(ProcessTemplate template)) {
+            ProcessSpec process = template.spec();
             errors.require(
                     !process.command().isEmpty(),
                     "process.command",
@@ -197,7 +190,7 @@ public record Target(
         return switch (workload) {
             case Workload.Kubernetes kubernetes -> Optional.of(kubernetes);
             case Workload.Pipeline pipeline -> Optional.of(pipeline.name());
-            case ProcessSpec _, Workload.Webhook _ -> Optional.empty();
+            case Workload.Processes _, Workload.Webhook _ -> Optional.empty();
         };
     }
 

@@ -1,17 +1,42 @@
 package meridian.autoscale.spec;
 
 import java.time.Duration;
+import java.util.Optional;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /** Describes what a target scales: processes, a Kubernetes workload, a webhook's service or a pipeline. */
-public sealed interface Workload permits ProcessSpec, Workload.Kubernetes, Workload.Webhook, Workload.Pipeline {
+public sealed interface Workload {
     /** Returns the key in the file. */
     String driver();
 
     /** Returns the default time between decisions. */
     Duration interval();
+
+    record Processes(ProcessTemplate template) implements Workload {
+        static Processes read(Fields fields, String target) {
+            ProcessSpec spec = ProcessSpec.read(fields, ProcessSpec.Role.TARGET, ProcessSpec.UNLIMITED);
+            String directory = fields.value("directory", ProcessSpec.PATH, "/", "The working directory.");
+            Optional<String> account = fields.optional(
+                    "account",
+                    Kinds.TEXT,
+                    "A user of the cluster. Instances get the variables of `meridian env` for it.");
+            Optional<String> service =
+                    fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.");
+            return new Processes(new PlainProcess(spec, service.orElse(target), account.orElse(null), directory));
+        }
+
+        @Override
+        public String driver() {
+            return "process";
+        }
+
+        @Override
+        public Duration interval() {
+            return Duration.ofMillis(500);
+        }
+    }
 
     record Kubernetes(String endpoint, String apiVersion, String namespace, String resource, String name)
             implements Workload {
@@ -21,9 +46,9 @@ public sealed interface Workload permits ProcessSpec, Workload.Kubernetes, Workl
         public static final String DEFAULT_ENDPOINT = "kubernetes";
 
         private static final String SEGMENT = "[a-z0-9][a-z0-9.-]*";
-        private static final Kind<String> NAME = Target.matching(SEGMENT, "a Kubernetes name", "shop");
+        private static final Kind<String> NAME = Kinds.matching(SEGMENT, "a Kubernetes name", "shop");
         private static final Kind<String> API_VERSION =
-                Target.matching(SEGMENT + "(/" + SEGMENT + ")?", "an API version such as apps/v1", "apps/v1");
+                Kinds.matching(SEGMENT + "(/" + SEGMENT + ")?", "an API version such as apps/v1", "apps/v1");
 
         static Kubernetes read(Fields fields) {
             return new Kubernetes(

@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.spec.PlainProcess;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ProcessTemplate;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.server.config.Description;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,12 +41,13 @@ class FleetPlanTest {
         hosts.put(name, new FleetPlan.Host(new Site(new NodeId(name), "eu", zone), draining, free));
     }
 
-    private static ProcessSpec spec(String command) {
-        return new ProcessSpec(List.of(command), "/", Map.of(), null, "shop", "tcp", 1, 1, 1, 1, null, null);
+    private static ProcessTemplate spec(String command) {
+        ProcessSpec defaults = Description.defaults(fields -> ProcessSpec.read(fields, ProcessSpec.Role.TARGET, 1));
+        return new PlainProcess(defaults.withCommand(List.of(command)), "shop", null, "/");
     }
 
     private void round(String command, int size, int max) {
-        ProcessSpec spec = spec(command);
+        ProcessTemplate spec = spec(command);
         fleet.assignments()
                 .forEach(each -> phases.put(
                         each.id(),
@@ -68,7 +72,7 @@ class FleetPlanTest {
     }
 
     private String commandOf(Fleet.Assignment each) {
-        return fleet.specOf(each).command().getFirst();
+        return fleet.specOf(each).spec().command().getFirst();
     }
 
     private Stream<String> nodes() {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
 import meridian.base.Disk;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
@@ -35,7 +35,7 @@ public final class BuildCache implements AutoCloseable {
     private final Map<Key, CompletableFuture<Path>> builds = new HashMap<>();
 
     public record Key(String application, String hash) {
-        public static Optional<Key> of(ProcessSpec.Origin origin) {
+        public static Optional<Key> of(Origin origin) {
             return Optional.ofNullable(origin.build()).map(hash -> new Key(origin.application(), hash));
         }
     }

@@ -232,8 +232,8 @@ final class RolloutPlan {
                 instances.stream().filter(each -> each.phase() == Phase.READY).count();
         return seen.pool(service, region).filter(pool -> pool.ready() != null).isPresent()
                 && instances.stream()
-                        .allMatch(each ->
-                                Objects.equals(each.release(), version.origin().release()))
+                        .allMatch(each -> Objects.equals(
+                                each.release(), version.process().origin().release()))
                 && ready >= Math.max(version.min(), Math.min(1, instances.size()));
     }
 
@@ -265,8 +265,9 @@ final class RolloutPlan {
     /** An instance may need its whole start timeout twice before it counts as failing. */
     private boolean isStalled(Observation seen) {
         long longest = changed.values().stream()
-                .mapToLong(service -> CRASHES_MAX * service.process().startTimeoutMillis()
-                        + service.process().drainTimeoutMillis())
+                .map(service -> service.process().spec().timeouts())
+                .mapToLong(timeouts -> CRASHES_MAX * timeouts.start().toMillis()
+                        + timeouts.drain().toMillis())
                 .max()
                 .orElse(0);
         return seen.millis - progressMillis > longest + STALL_MARGIN.toMillis();

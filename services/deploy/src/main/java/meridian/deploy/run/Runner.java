@@ -14,11 +14,10 @@ import java.util.function.UnaryOperator;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Execution;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.cluster.SystemState;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
-import meridian.deploy.spec.Program;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Run;
 import meridian.server.Refusal;
@@ -117,7 +116,7 @@ public final class Runner {
                     key, Run.State.PENDING::equals, found -> found.enter(Run.State.FAILED, now(), Tasks.messageOf(e)));
             return;
         }
-        ProcessSpec process = state.release(key.application, run.release())
+        ReleaseProcess process = state.release(key.application, run.release())
                 .programs()
                 .processes()
                 .get(key.job);
@@ -125,11 +124,11 @@ public final class Runner {
         if (process != null
                 && agent.hasRoom(ServiceTarget.nameOf(key.application, key.job), process)
                 && change(key, Run.State.PENDING::equals, found -> found.started(now()))) {
-            start(key, run, process.with(command.isEmpty() ? process.command() : command, Program.originOf(process)));
+            start(key, run, command.isEmpty() ? process : process.withCommand(command));
         }
     }
 
-    private void start(Key key, Run run, ProcessSpec process) {
+    private void start(Key key, Run run, ReleaseProcess process) {
         Execution execution = agent.execute(
                 ServiceTarget.nameOf(key.application, key.job),
                 run.id(key.job),

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.autoscale.policy.Schedule;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -17,7 +19,7 @@ import meridian.server.config.Kinds;
  * @param startingDeadlineMillis a run that cannot start within this time is missed
  */
 public record Job(
-        ProcessSpec process,
+        ReleaseProcess process,
         List<String> regions,
         String schedule,
         String timezone,
@@ -36,41 +38,45 @@ public record Job(
         ALLOW
     }
 
-    static Job read(Fields fields, List<String> regions) {
-        return new Job(
-                Program.read(fields, false),
-                Program.regions(fields, regions),
-                fields.optional("schedule", Timetable.KIND, "When it runs (default: only on demand).")
-                        .orElse(""),
-                fields.value("timezone", Schedule.ZONE, "UTC", "The time zone of the schedule.")
-                        .getId(),
-                fields.value(
-                        "overlap",
-                        Kind.oneOf(Overlap.class),
-                        "forbid",
-                        "What happens when a run is due while another is active."),
-                fields.value(
-                        "retries",
-                        Kinds.number("a whole number from 0 to 10", 0, 10),
-                        "0",
-                        "How often a run is repeated after it has failed or was lost."),
-                fields.value("timeout", Kinds.PERIOD, "1h", "A run is stopped after this time.")
-                        .toMillis(),
-                fields.value(
-                                "starting-deadline",
-                                Kinds.PERIOD,
-                                STARTING_DEADLINE.toMinutes() + "m",
-                                "A run that cannot start within this time is missed.")
-                        .toMillis());
+    /** Returns the job for each name, since its keys are read before that is known. */
+    static Function<String, Job> read(Fields fields, String application, List<String> inherited) {
+        Program program = Program.read(fields, ProcessSpec.Role.JOB);
+        List<String> regions = Program.regions(fields, inherited);
+        String schedule = fields.optional("schedule", Timetable.KIND, "When it runs (default: only on demand).")
+                .orElse("");
+        ZoneId zone = fields.value("timezone", Schedule.ZONE, "UTC", "The time zone of the schedule.");
+        Overlap overlap = fields.value(
+                "overlap",
+                Kind.oneOf(Overlap.class),
+                "forbid",
+                "What happens when a run is due while another is active.");
+        int retries = fields.value(
+                "retries",
+                Kinds.number("a whole number from 0 to 10", 0, 10),
+                "0",
+                "How often a run is repeated after it has failed or was lost.");
+        Duration timeout = fields.value("timeout", Kinds.PERIOD, "1h", "A run is stopped after this time.");
+        Duration deadline = fields.value(
+                "starting-deadline",
+                Kinds.PERIOD,
+                STARTING_DEADLINE.toMinutes() + "m",
+                "A run that cannot start within this time is missed.");
+        return name -> new Job(
+                program.named(application, name),
+                regions,
+                schedule,
+                zone.getId(),
+                overlap,
+                retries,
+                timeout.toMillis(),
+                deadline.toMillis());
     }
 
-    public Job with(ProcessSpec other) {
+    public Job with(ReleaseProcess other) {
         return new Job(other, regions, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis);
     }
 
     public Optional<Timetable> timetable() {
-        return Optional.of(schedule)
-                .filter(text -> !text.isEmpty())
-                .map(text -> Timetable.parse(text, ZoneId.of(timezone)));
+        return schedule.isEmpty() ? Optional.empty() : Optional.of(Timetable.parse(schedule, ZoneId.of(timezone)));
     }
 }

@@ -1,30 +1,36 @@
 package meridian.deploy.spec;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.autoscale.spec.Origin;
 import meridian.autoscale.spec.ProcessSpec;
-import meridian.autoscale.spec.Target;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.api.Declaration;
 import meridian.node.application.ApplicationFile;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the keys that services and jobs have in common. */
-public final class Program {
+/**
+ * What services and jobs have in common, as their file has it.
+ *
+ * @param build the hash of its files
+ * @param secrets their names
+ */
+public record Program(
+        ProcessSpec spec, @Nullable String build, @Nullable String image, List<String> secrets) {
     /** Begins the value of {@code build} once it has been uploaded. */
     public static final String HASH_PREFIX = "sha256:";
 
     public static final Kind<String> VARIABLE =
-            Target.matching("[A-Za-z][A-Za-z0-9_]{0,99}", "a variable name such as API_KEY", "API_KEY");
+            Kinds.matching("[A-Za-z][A-Za-z0-9_]{0,99}", "a variable name such as API_KEY", "API_KEY");
 
     /** With a registry, no name can be taken for one of a runtime's other sources, such as {@code dir:}. */
-    private static final Kind<String> IMAGE = Target.matching(
+    private static final Kind<String> IMAGE = Kinds.matching(
             "(localhost|[a-z0-9-]{1,63}(\\.[a-z0-9-]{1,63}){1,9})(:\\d{1,5})?(/[a-z0-9][a-z0-9._-]{0,99}){1,9}(:\\w[\\w.-]{0,127})?(@sha256:[0-9a-f]{64})?",
             "an image with its registry, such as registry.example.org/shop:1.2",
             "localhost/shop");
@@ -45,79 +51,29 @@ public final class Program {
     /** The node cannot measure a container, so only a reservation counts it against the application's quota. */
     private static final long IMAGE_MEMORY_BYTES = 512 << 20;
 
-    private Program() {}
-
-    /** @param serves whether it is a service */
-    static ProcessSpec read(Fields fields, boolean serves) {
+    static Program read(Fields fields, ProcessSpec.Role role) {
         Optional<String> build = fields.optional(
                 "build", BUILD, "Its files, relative to the application file. They are its working directory.");
-        Optional<String> image = fields.optional("image", IMAGE, "A container image, instead of a build.");
+        Optional<String> image =
+                fields.optional("image", IMAGE, "A container image, instead of a build. Its default memory is 512MiB.");
         fields.check(build.isEmpty() || image.isEmpty(), "image", "build and image exclude each other");
-        List<String> command = command(
-                fields, "command", "The program and its arguments, or a line for a shell. $(PORT) is substituted.");
+        ProcessSpec spec =
+                ProcessSpec.read(fields, role, image.isPresent() ? IMAGE_MEMORY_BYTES : ProcessSpec.UNLIMITED);
+        List<String> command = words(spec.command());
         fields.check(
                 !command.isEmpty() || image.isPresent(),
                 "command",
                 "command is missing; expected a list such as [java, -jar, app.jar]");
-        Map<String, String> env = fields.namedValues(
-                "env",
-                Kinds.TEXT,
-                "Environment variables. $(NAME) stands for a secret, or a variable that the node sets.");
+        Map<String, String> env = spec.env();
         env.keySet()
                 .forEach(name -> fields.check(name.matches("[A-Za-z]\\w*"), "env", name + " is not a variable name"));
         fields.check(
                 Stream.concat(command.stream(), env.values().stream()).noneMatch(text -> text.contains("\0")),
                 "",
                 "a command or a variable has a NUL character");
-        Map<String, Long> secrets = new TreeMap<>();
-        fields.values("secrets", VARIABLE, "The secrets that it gets as variables.")
-                .forEach(name -> secrets.put(name, 0L));
-
-        long memory = fields.optional(
-                        "memory",
-                        Kinds.BYTES,
-                        "Its limit, which is reserved on its node (default for an image: 512MiB).")
-                .orElse(image.isPresent() ? IMAGE_MEMORY_BYTES : Long.MAX_VALUE);
-        fields.check(memory >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
-        Optional<Double> cpus =
-                fields.optional("cpus", ProcessSpec.CPUS, "Its limit in cores, which is reserved on its node.");
-        ProcessSpec.Allowance sandbox = fields.group(
-                "sandbox", ProcessSpec.Allowance::read, "What it may use of its node. Only root can change it.");
-        return new ProcessSpec(
-                command,
-                "/",
-                env,
-                null,
-                "",
-                serves
-                        ? fields.value(
-                                "health",
-                                ProcessSpec.HEALTH,
-                                "tcp",
-                                "The health check: a path, tcp, or none for a worker without a port.")
-                        : "none",
-                memory,
-                serves
-                        ? millis(fields, "start-timeout", "2m", "The time for its first successful health check.")
-                        : Duration.ofMinutes(2).toMillis(),
-                serves
-                        ? millis(
-                                fields,
-                                "drain-timeout",
-                                "30s",
-                                "The longest wait for the gateways' requests in flight.")
-                        : 0,
-                millis(fields, "stop-timeout", "10s", "The time between SIGTERM and SIGKILL."),
-                sandbox.withCpus(cpus.orElse(sandbox.cpus())),
-                new ProcessSpec.Origin("", 0, build.orElse(null), image.orElse(null), secrets));
-    }
-
-    private static long millis(Fields fields, String key, String fallback, String meaning) {
-        return fields.value(key, Kinds.PERIOD, fallback, meaning).toMillis();
-    }
-
-    static List<String> command(Fields fields, String key, String meaning) {
-        return words(fields.values(key, Kinds.TEXT, meaning));
+        fields.check(spec.limits().memoryBytes() >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
+        List<String> secrets = fields.values("secrets", VARIABLE, "The secrets that it gets as variables.");
+        return new Program(spec.withCommand(command), build.orElse(null), image.orElse(null), secrets);
     }
 
     /** A single text with a space is a line for a shell. */
@@ -137,24 +93,13 @@ public final class Program {
     }
 
     /** Gives it the application's user, and its name in the registry. */
-    static ProcessSpec named(ProcessSpec spec, String application, String name) {
-        ProcessSpec.Origin origin = originOf(spec);
-        return new ProcessSpec(
-                spec.command(),
-                spec.directory(),
-                spec.env(),
-                ApplicationFile.accountOf(application),
+    ReleaseProcess named(String application, String name) {
+        Map<String, Long> versions = new TreeMap<>();
+        secrets.forEach(secret -> versions.put(secret, 0L));
+        return new ReleaseProcess(
+                spec,
                 application + "-" + name,
-                spec.health(),
-                spec.memoryBytes(),
-                spec.startTimeoutMillis(),
-                spec.drainTimeoutMillis(),
-                spec.stopTimeoutMillis(),
-                spec.sandbox(),
-                new ProcessSpec.Origin(application, 0, origin.build(), origin.image(), origin.secrets()));
-    }
-
-    public static ProcessSpec.Origin originOf(ProcessSpec spec) {
-        return Objects.requireNonNull(spec.origin(), "every process of an application has an origin");
+                ApplicationFile.accountOf(application),
+                new Origin(application, 0, build, image, versions));
     }
 }

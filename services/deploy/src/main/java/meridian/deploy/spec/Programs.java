@@ -1,18 +1,22 @@
 package meridian.deploy.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.ServiceRoutes;
 import meridian.server.Json;
 import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.YamlTree;
@@ -26,13 +30,24 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
     private static final String NAME = "[a-z]([a-z0-9-]{0,18}[a-z0-9])?";
     private static final int PER_SECTION_MAX = 20;
 
+    /** The sections as they were read, before their entries have their names. */
+    private record Declared(
+            Map<String, BiFunction<String, String, Service>> services, Map<String, Function<String, Job>> jobs) {}
+
+    static ObjectNode schema() {
+        return Description.of(fields -> read(fields, "", List.of()), "The services and jobs of an application");
+    }
+
     /** @param regions of those that name none */
-    static Programs read(Fields fields, List<String> regions) {
-        Programs read = new Programs(
-                fields.named(SERVICES, inner -> Service.read(inner, regions), "Processes that keep running, by name."),
+    private static Declared read(Fields fields, String application, List<String> regions) {
+        Declared read = new Declared(
+                fields.named(
+                        SERVICES,
+                        inner -> Service.read(inner, application, regions),
+                        "Processes that keep running, by name."),
                 fields.named(
                         JOBS,
-                        inner -> Job.read(inner, regions),
+                        inner -> Job.read(inner, application, regions),
                         "Processes that run on a schedule or on demand, by name."));
         Map.of(SERVICES, read.services.keySet(), JOBS, read.jobs.keySet()).forEach((section, names) -> {
             fields.check(
@@ -53,11 +68,12 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
 
     /** @throws IllegalArgumentException if the sections are invalid */
     public static Programs parse(String application, Map<String, Object> sections, List<String> regions) {
-        Programs read = ConfigFile.readUntrusted(YamlTree.write(sections), fields -> read(fields, regions));
+        Declared read =
+                ConfigFile.readUntrusted(YamlTree.write(sections), fields -> read(fields, application, regions));
         Map<String, Service> services = new LinkedHashMap<>();
         read.services.forEach((name, service) -> {
             JsonNode policy = Json.tree(sections).path(SERVICES).path(name).path("instances");
-            Service named = service.named(application, name, YamlTree.write(YamlTree.contentOf(policy)));
+            Service named = service.apply(name, YamlTree.write(YamlTree.contentOf(policy)));
             try {
                 var _ = named.min();
             } catch (InvalidConfigException e) {
@@ -69,7 +85,7 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
             services.put(name, named);
         });
         Map<String, Job> jobs = new LinkedHashMap<>();
-        read.jobs.forEach((name, job) -> jobs.put(name, job.with(Program.named(job.process(), application, name))));
+        read.jobs.forEach((name, job) -> jobs.put(name, job.apply(name)));
         return new Programs(services, jobs);
     }
 
@@ -78,15 +94,15 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
     }
 
     /** Returns the processes of the services and the jobs, by name. */
-    public Map<String, ProcessSpec> processes() {
-        Map<String, ProcessSpec> all = new LinkedHashMap<>();
+    public Map<String, ReleaseProcess> processes() {
+        Map<String, ReleaseProcess> all = new LinkedHashMap<>();
         services.forEach((name, service) -> all.put(name, service.process()));
         jobs.forEach((name, job) -> all.put(name, job.process()));
         return all;
     }
 
-    public Stream<ProcessSpec.Origin> origins() {
-        return processes().values().stream().map(Program::originOf);
+    public Stream<Origin> origins() {
+        return processes().values().stream().map(ReleaseProcess::origin);
     }
 
     /** Returns the regions of a service or a job; none if there is neither. */
@@ -103,12 +119,15 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
                 .toList();
     }
 
-    public Programs withOrigins(UnaryOperator<ProcessSpec.Origin> change) {
+    public Programs withOrigins(UnaryOperator<Origin> change) {
+        return withProcesses((_, process) -> process.with(change.apply(process.origin())));
+    }
+
+    private Programs withProcesses(BiFunction<String, ReleaseProcess, ReleaseProcess> change) {
         Map<String, Service> nextServices = new LinkedHashMap<>(services);
-        nextServices.replaceAll((_, service) -> service.with(change.apply(service.origin())));
+        nextServices.replaceAll((name, service) -> service.with(change.apply(name, service.process())));
         Map<String, Job> nextJobs = new LinkedHashMap<>(jobs);
-        nextJobs.replaceAll((_, job) ->
-                job.with(job.process().with(job.process().command(), change.apply(Program.originOf(job.process())))));
+        nextJobs.replaceAll((name, job) -> job.with(change.apply(name, job.process())));
         return new Programs(nextServices, nextJobs);
     }
 
@@ -119,23 +138,16 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
      * @param restarted the names of those that get the number anyway
      */
     public Programs numbered(int release, Programs current, Predicate<String> restarted) {
-        Map<String, ProcessSpec> before = current.processes();
-        BiFunction<String, ProcessSpec, ProcessSpec> number = (name, process) -> Optional.ofNullable(before.get(name))
-                .filter(old -> !restarted.test(name) && numbered(old, 0).equals(numbered(process, 0)))
-                .orElse(numbered(process, release));
-        Map<String, Service> nextServices = new LinkedHashMap<>(services);
-        nextServices.replaceAll(
-                (name, service) -> service.with(Program.originOf(number.apply(name, service.process()))));
-        Map<String, Job> nextJobs = new LinkedHashMap<>(jobs);
-        nextJobs.replaceAll((name, job) -> job.with(number.apply(name, job.process())));
-        return new Programs(nextServices, nextJobs);
+        Map<String, ReleaseProcess> before = current.processes();
+        return withProcesses((name, process) -> {
+            ReleaseProcess old = before.get(name);
+            boolean isUnchanged =
+                    old != null && old.equals(numbered(process, old.origin().release()));
+            return isUnchanged && !restarted.test(name) ? old : numbered(process, release);
+        });
     }
 
-    private static ProcessSpec numbered(ProcessSpec process, int release) {
-        ProcessSpec.Origin origin = Program.originOf(process);
-        return process.with(
-                process.command(),
-                new ProcessSpec.Origin(
-                        origin.application(), release, origin.build(), origin.image(), origin.secrets()));
+    private static ReleaseProcess numbered(ReleaseProcess process, int release) {
+        return process.with(process.origin().withRelease(release));
     }
 }

@@ -20,7 +20,6 @@ import meridian.deploy.build.BuildUpload;
 import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
 import meridian.server.Json;
-import meridian.server.config.Description;
 import meridian.server.config.YamlTree;
 
 /** The sections {@code services} and {@code jobs} of an application file. */
@@ -43,7 +42,7 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
 
     @Override
     public ObjectNode schema() {
-        return Description.of(fields -> Programs.read(fields, List.of()), "The services and jobs of an application");
+        return Programs.schema();
     }
 
     /** Each service and job gets its regions as a key, so that a change of the placement is a difference. */

@@ -1,12 +1,15 @@
 package meridian.deploy.spec;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.autoscale.policy.Policy;
 import meridian.autoscale.policy.Signal;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.autoscale.spec.Target;
 import meridian.component.ServiceRoutes;
 import meridian.component.api.Declaration;
@@ -22,7 +25,7 @@ import meridian.server.config.Kinds;
  * @param watchMillis how long new instances are observed
  */
 public record Service(
-        ProcessSpec process,
+        ReleaseProcess process,
         String policy,
         List<String> regions,
         List<ServiceRoutes.Route> routes,
@@ -32,72 +35,51 @@ public record Service(
     private static final Pattern ROUTE =
             Pattern.compile("((?:\\*\\.)?[a-z0-9][a-z0-9.-]{0,200})?((?:/[\\w~-][\\w.~-]{0,60}){0,8})/?");
 
-    private static final Kind<ServiceRoutes.Route> ROUTES =
+    private static final Kind<Match> ROUTES =
             Kind.of("a host, a path or both, such as shop.example.org, /api or /", "/", text -> {
                 Matcher parts = ROUTE.matcher(text);
                 Declaration.require(!text.isEmpty() && parts.matches(), "is not a route");
-                return new ServiceRoutes.Route(Objects.requireNonNullElse(parts.group(1), ""), parts.group(2), "");
+                return new Match(Objects.requireNonNullElse(parts.group(1), ""), parts.group(2));
             });
 
-    /** The result lacks its name and its policy, which {@link #named} adds. */
-    static Service read(Fields fields, List<String> regions) {
-        ProcessSpec process = Program.read(fields, true);
-        List<ServiceRoutes.Route> routes = fields.values("route", ROUTES, "The requests that the gateway sends to it.");
+    private record Match(String host, String path) {}
+
+    /** Returns the service for each name and the text of its policy, since its keys are read before those are known. */
+    static BiFunction<String, String, Service> read(Fields fields, String application, List<String> inherited) {
+        Program program = Program.read(fields, ProcessSpec.Role.SERVICE);
+        List<Match> matches = fields.values("route", ROUTES, "The requests that the gateway sends to it.");
         fields.check(
-                routes.isEmpty() || process.listens(),
+                matches.isEmpty() || program.spec().listens(),
                 "route",
                 "a service with a route needs a port: remove health: none");
         var _ = fields.group(
                 "instances",
                 inner -> Policy.readOfService(inner, new Signal.Owner("", "")),
                 "Its size in each region, with the keys of an autoscaling policy.");
-        return new Service(
-                process,
-                "",
-                Program.regions(fields, regions),
-                routes,
-                Program.command(
-                        fields,
-                        "before",
-                        "The release command, such as a migration. It runs once before the service changes."),
-                fields.value("before-timeout", Kinds.PERIOD, "10m", "The time for the release command.")
-                        .toMillis(),
-                fields.value(
-                                "watch",
-                                Kinds.PERIOD_OR_NONE,
-                                "5s",
-                                "How long a rollout observes its first instance, and at the end all.")
-                        .toMillis());
+        List<String> regions = Program.regions(fields, inherited);
+        List<String> before = Program.words(fields.values(
+                "before",
+                Kinds.TEXT,
+                "The release command, such as a migration. It runs once before the service changes."));
+        Duration beforeTimeout =
+                fields.value("before-timeout", Kinds.PERIOD, "10m", "The time for the release command.");
+        Duration watch = fields.value(
+                "watch",
+                Kinds.PERIOD_OR_NONE,
+                "5s",
+                "How long a rollout observes its first instance, and at the end all.");
+        return (name, policy) -> {
+            ReleaseProcess process = program.named(application, name);
+            List<ServiceRoutes.Route> routes = matches.stream()
+                    .distinct()
+                    .map(each -> new ServiceRoutes.Route(each.host, each.path, process.service()))
+                    .toList();
+            return new Service(process, policy, regions, routes, before, beforeTimeout.toMillis(), watch.toMillis());
+        };
     }
 
-    Service named(String application, String name, String policyText) {
-        ProcessSpec own = Program.named(process, application, name);
-        return new Service(
-                own,
-                policyText,
-                regions,
-                routes.stream()
-                        .distinct()
-                        .map(route -> new ServiceRoutes.Route(route.host(), route.path(), own.service()))
-                        .toList(),
-                before,
-                beforeTimeoutMillis,
-                watchMillis);
-    }
-
-    public Service with(ProcessSpec.Origin origin) {
-        return new Service(
-                process.with(process.command(), origin),
-                policy,
-                regions,
-                routes,
-                before,
-                beforeTimeoutMillis,
-                watchMillis);
-    }
-
-    public ProcessSpec.Origin origin() {
-        return Program.originOf(process);
+    public Service with(ReleaseProcess other) {
+        return new Service(other, policy, regions, routes, before, beforeTimeoutMillis, watchMillis);
     }
 
     /** Returns the minimum number of its instances in each region. */

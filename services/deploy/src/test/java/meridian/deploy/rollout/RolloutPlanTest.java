@@ -16,8 +16,8 @@ import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.GatewayLoad;
-import meridian.deploy.spec.Program;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
@@ -112,7 +112,7 @@ class RolloutPlanTest {
             String region = target.name();
             Map<Integer, InstanceStatus> own = Objects.requireNonNull(instances.get(region));
             List<Integer> wanted = Stream.concat(Stream.of(target.process()), Stream.ofNullable(target.canary()))
-                    .map(each -> Program.originOf(each).release())
+                    .map(each -> ((ReleaseProcess) each).origin().release())
                     .toList();
             if (wanted.contains(2)) {
                 assertThat(commands.values()).map(Run::state).containsExactly(Run.State.SUCCEEDED);
