@@ -1,10 +1,10 @@
 package meridian.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import meridian.access.Access;
@@ -24,7 +24,6 @@ import meridian.component.api.TokenApi;
 import meridian.node.access.RoleKind;
 import meridian.node.access.UserKind;
 import meridian.server.Json;
-import meridian.server.config.YamlTree;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -134,8 +133,8 @@ final class AccountCommands {
         protected void run(ClusterConnection cluster) {
             ResourceClient<UserKind.Status> users = new ResourceClient<>(UserKind.KIND, cluster);
             Item<UserKind.Status> user = users.get(name);
-            Map<String, Object> spec =
-                    YamlTree.contentOf(Objects.requireNonNull(user.spec(), "who sees a user sees its spec"));
+            ObjectNode spec = Objects.requireNonNull(user.spec(), "who sees a user sees its spec")
+                    .deepCopy();
             String password = context.passwords().fresh(name);
             if (password.isEmpty()) {
                 throw new Failure("The new password is empty.");

@@ -8,6 +8,7 @@ import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.node.NodeConfig;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.config.YamlText;
 
 /** A validated configuration file supplied by the operator. */
 public record ConfigFile(Path path, String yaml, NodeConfig config) {
@@ -29,6 +30,6 @@ public record ConfigFile(Path path, String yaml, NodeConfig config) {
 
     /** Whether it describes one specific node. */
     public boolean namesNode() {
-        return meridian.server.config.ConfigFile.sets(yaml, "node", "id");
+        return YamlText.parse(yaml).get("node").has("id");
     }
 }

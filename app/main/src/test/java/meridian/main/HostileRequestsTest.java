@@ -43,7 +43,7 @@ import meridian.pipeline.PipelineFile;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
@@ -261,7 +261,7 @@ class HostileRequestsTest {
     }
 
     private static String yaml(JsonNode file) {
-        return YamlTree.write(YamlTree.contentOf(file));
+        return YamlText.write(file);
     }
 
     private static Call call(Operation operation, String description, JsonNode fields, String query) {

@@ -58,7 +58,6 @@ import meridian.s3.StorageLocation;
 import meridian.server.HttpEndpoint;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
-import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.encryption.MasterKeys;
 import meridian.server.sandbox.SandboxConfig;
@@ -855,12 +854,6 @@ class NodeConfigTest {
     @Test
     void a_scalar_in_place_of_a_section_is_rejected() {
         assertThat(problems("node: n1")).containsExactly("line 1: node: keys belong here, not 'n1'");
-    }
-
-    @Test
-    void the_keys_set_by_a_file_are_tracked() {
-        assertThat(ConfigFile.sets("node: {id: n1}", "node", "id")).isTrue();
-        assertThat(ConfigFile.sets("node: {zone: a}", "node", "id")).isFalse();
     }
 
     private static List<String> problems(String yaml) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.server.Json;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 import picocli.CommandLine.Option;
 
 /** The option {@code --output} of a command that prints data. */
@@ -42,7 +42,7 @@ public final class Output {
         switch (format) {
             case table -> table.run();
             case json -> screen.json(data.get());
-            case yaml -> screen.print(YamlTree.writeTyped(Json.tree(data.get())).stripTrailing());
+            case yaml -> screen.print(YamlText.writeTyped(Json.tree(data.get())).stripTrailing());
         }
     }
 
@@ -58,7 +58,7 @@ public final class Output {
             case json -> screen.print(Json.tree(data.get()).toString());
             case yaml ->
                 screen.print(
-                        "---\n" + YamlTree.writeTyped(Json.tree(data.get())).stripTrailing());
+                        "---\n" + YamlText.writeTyped(Json.tree(data.get())).stripTrailing());
         }
     }
 }

@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import meridian.component.Component;
 import meridian.component.NodeReport;
 import meridian.server.config.Description;
-import meridian.server.config.RawSettings;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** Generates the configuration guide from the definitions that also parse the file. */
 public final class ConfigGuide {
@@ -59,6 +63,9 @@ public final class ConfigGuide {
               listen: 10.0.0.1:2381
             """;
 
+    private static final Pattern SECRET =
+            Pattern.compile("password|secret|token|credential|jaas", Pattern.CASE_INSENSITIVE);
+
     private ConfigGuide() {}
 
     public static String markdown(List<Component<?>> components) {
@@ -82,24 +89,48 @@ public final class ConfigGuide {
     /** The effective settings, key by key. */
     static List<NodeReport.Setting> settings(NodeConfig config) {
         List<NodeReport.Setting> settings = new ArrayList<>();
-        collect("", schema(config.componentTypes()), RawSettings.in(config.text()), settings);
+        collect("", schema(config.componentTypes()), YamlText.parse(config.text()), settings);
         return settings;
     }
 
-    private static void collect(String path, JsonNode group, RawSettings written, List<NodeReport.Setting> settings) {
+    private static void collect(String path, JsonNode group, Tree written, List<NodeReport.Setting> settings) {
         group.get("properties").properties().forEach(entry -> {
             String key = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
             JsonNode content = entry.getValue();
             if (content.has("properties")) {
-                collect(key, content, written, settings);
+                collect(key, content, written.get(entry.getKey()), settings);
             } else {
                 settings.add(new NodeReport.Setting(
                         key,
-                        written.get(key).map(found -> new NodeReport.Given(found.text(), found.line())),
+                        given(written, entry.getKey(), key),
                         content.path("default").asText(),
                         content.path("description").asText()));
             }
         });
+    }
+
+    private static Optional<NodeReport.Given> given(Tree group, String key, String path) {
+        Tree value = group.get(key);
+        return group.has(key)
+                ? Optional.of(new NodeReport.Given(withoutSecrets(path, value), value.line()))
+                : Optional.empty();
+    }
+
+    /** Returns a value as it was written, on one line. Environment variables are not substituted. */
+    static String withoutSecrets(String key, Tree value) {
+        if (value.isList()) {
+            return value.elements().stream()
+                    .map(each -> withoutSecrets(key, each))
+                    .collect(Collectors.joining(", "));
+        }
+        if (value.isGroup()) {
+            return value.entries().values().stream()
+                    .map(each -> each.key() + ": " + withoutSecrets(each.key(), each))
+                    .collect(Collectors.joining(", ", "{", "}"));
+        }
+        // The path of a secret file is not itself a secret.
+        boolean isSecret = SECRET.matcher(key).find() && !key.endsWith("-file");
+        return isSecret ? "(hidden)" : value.text();
     }
 
     private static void describe(String path, JsonNode group, StringBuilder page) {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.component.ComponentStatus;
@@ -12,7 +13,8 @@ import meridian.component.Reloadable;
 import meridian.component.RunningComponent;
 import meridian.server.ReloadedFiles;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.RawSettings;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 import meridian.store.GroupControl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,10 +71,20 @@ final class ConfigReload implements RunningComponent {
             // The error may quote a secret, and all users can see the status.
             return "not applied, and the next start would fail: meridian config check " + file;
         }
-        List<String> waiting = RawSettings.changed(started.text(), text).stream()
+        List<String> waiting = changedKeys(YamlText.parse(started.text()), YamlText.parse(text))
                 .filter(key -> !LIVE.contains(key) && !(components.get(key.split("\\.", 2)[0]) instanceof Reloadable))
                 .toList();
         return waiting.isEmpty() ? "" : "restart the node to apply " + String.join(", ", waiting);
+    }
+
+    /** Returns the paths of the values that differ. */
+    private static Stream<String> changedKeys(Tree before, Tree after) {
+        if (before.isValue() || before.isList() || after.isValue() || after.isList()) {
+            return before.json().equals(after.json()) ? Stream.empty() : Stream.of(after.path());
+        }
+        return Stream.concat(before.entries().keySet().stream(), after.entries().keySet().stream())
+                .distinct()
+                .flatMap(key -> changedKeys(before.get(key), after.get(key)));
     }
 
     @Override

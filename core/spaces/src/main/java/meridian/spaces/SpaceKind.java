@@ -171,7 +171,7 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     public List<Port> ports(Declaration declaration) {
         Draft<Spec> draft = draft(declaration);
         return draft.isValid("port")
-                ? List.of(new Port(List.of("port"), new Address("0.0.0.0", draft.value().port), false, false))
+                ? List.of(new Port("port", new Address("0.0.0.0", draft.value().port), false, false))
                 : List.of();
     }
 

@@ -46,7 +46,8 @@ import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.server.Refusal;
 import meridian.server.config.ConfigFile;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** Serves {@link TargetKind} and {@link ScaleApi}. */
 final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> {
@@ -79,7 +80,10 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     void register() {
         node.api().serve(this);
         var api = node.api().forUsersOf(Permissions.SCALE);
-        api.audited(ScaleApi.APPLY, (request, file) -> apply(request, placed(file)));
+        api.audited(ScaleApi.APPLY, (request, file) -> {
+            String text = placed(file);
+            return apply(request, YamlText.parseUntrusted(text), text);
+        });
         api.audited(ScaleApi.RESIZE, this::set);
         api.audited(
                 ScaleApi.PAUSE,
@@ -126,9 +130,12 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     @Override
     public EmbeddedFile complete(EmbeddedFile wanted, Optional<EmbeddedFile> current) {
-        return current.map(old -> old.settings().get(TargetKind.REGIONS))
-                .map(regions -> wanted.withDefault(TargetKind.REGIONS, regions))
-                .orElse(wanted);
+        if (current.isEmpty()) {
+            return wanted;
+        }
+        return wanted.withDefault(
+                TargetKind.REGIONS,
+                current.get().settings().get(TargetKind.REGIONS).json());
     }
 
     @Override
@@ -140,12 +147,14 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     @Override
     public void check(Request request, Change<EmbeddedFile> change) {
         requireOwnFile(change.name());
-        var _ = check(request, change.wanted().text(change.name()), change.accounts());
+        EmbeddedFile file = change.wanted().named(change.name());
+        var _ = check(request, file.settings(), file.text(), change.accounts());
     }
 
     @Override
     public void apply(Request request, Change<EmbeddedFile> change) {
-        apply(request, change.wanted().text(change.name()));
+        EmbeddedFile file = change.wanted().named(change.name());
+        apply(request, file.settings(), file.text());
     }
 
     private String placed(ScaleApi.File file) {
@@ -156,15 +165,15 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         if (!(target.workload() instanceof Workload.Processes)) {
             Refusal.unless(
                     file.survive() == null, REFUSED, "Only the process driver places instances: remove --survive.");
-            return YamlTree.withKey(
+            return YamlText.withKey(
                     file.text(),
                     TargetKind.REGIONS,
                     Stream.ofNullable(file.home()).toList());
         }
-        Declaration declaration =
-                Declaration.ofNew(node.cluster(), target.name(), PlacementOptions.keys(file.home(), file.survive()));
-        VoterPlacement placement = ConfigFile.readUntrusted(declaration.yaml(), declaration::placement);
-        return YamlTree.withKey(
+        Declaration declaration = Declaration.ofNew(
+                node.cluster(), target.name(), Tree.of(PlacementOptions.keys(file.home(), file.survive())));
+        VoterPlacement placement = ConfigFile.read(declaration.settings(), declaration::placement);
+        return YamlText.withKey(
                 file.text(), TargetKind.REGIONS, TargetKind.regions(target, placement, declaration.sites()));
     }
 
@@ -183,9 +192,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     }
 
     /** @param newUsers those that will be created before the target */
-    private ScaleState.Entry check(Request request, String text, Set<String> newUsers) {
-
-        Target target = Target.parse(text);
+    private ScaleState.Entry check(Request request, Tree file, String text, Set<String> newUsers) {
+        Target target = Target.of(file);
         String name = target.name();
         request.require(name, Permissions.denial(request.user(), target));
         Optional<ScaleState.Entry> old = state.find(name);
@@ -193,7 +201,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 ? old.map(ScaleState.Entry::regions)
                         .orElse(List.of(node.cluster().self().region()))
                 : target.regions();
-        FileErrors errors = new FileErrors(text);
+        FileErrors errors = new FileErrors(file);
         regions.forEach(region -> checkRegion(target, region, errors));
         errors.require(
                 old.stream()
@@ -221,12 +229,12 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions, null), target);
     }
 
-    private ScaleApi.Applied apply(Request request, String text) {
-        ScaleState.Entry entry = check(request, text, Set.of());
+    private ScaleApi.Applied apply(Request request, Tree file, String text) {
+        ScaleState.Entry entry = check(request, file, text, Set.of());
         boolean created = state.find(entry.name()).isEmpty();
         boolean paused = node.state().transact(txn -> {
             txn.scan(KeyRange.prefix(Bytes.utf8(ScaleState.TARGETS)), Integer.MAX_VALUE);
-            FileErrors errors = new FileErrors(text);
+            FileErrors errors = new FileErrors(file);
             errors.require(
                     state.all().size() < targetsMax || state.find(entry.name()).isPresent(),
                     "name",

@@ -51,8 +51,8 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
     /** An update outside an application inherits no home, and keeps the target's regions. */
     @Override
     public EmbeddedFile parse(Declaration declaration) {
-        EmbeddedFile file = EmbeddedFile.of(declaration);
-        Target target = Target.parse(file.text(declaration.name()));
+        EmbeddedFile file = new EmbeddedFile(declaration.settings());
+        Target target = Target.of(file.named(declaration.name()).settings());
         requireAllowed(target.regions(), declaration);
         return declaration.inherited().home().isEmpty()
                 ? file

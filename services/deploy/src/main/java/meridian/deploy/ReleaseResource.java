@@ -41,7 +41,6 @@ import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
-import meridian.server.config.YamlTree;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the releases of applications: for {@code apply}, a rollback, a restart, or a changed secret. */
@@ -103,6 +102,8 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
 
     @Override
     public void check(Request request, Change<EmbeddedFile> change) {
+        // This refuses sections that are too long to be stored.
+        var _ = change.wanted().text();
         check(request, change, !change.declared().contains(QuotaKind.KIND.id(change.name())));
     }
 
@@ -116,7 +117,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
             Request request, Change<EmbeddedFile> change, List<String> differences, Consumer<String> progress) {
         String application = change.name();
         Programs declared = programsOf(change);
-        String sections = YamlTree.write(change.wanted().settings());
+        String sections = change.wanted().text();
         Map<String, String> images = new HashMap<>();
         parts.credentials().noteDeployment(request, application);
         Programs pinned = declared.withOrigins(origin -> pinned(origin, images, progress));

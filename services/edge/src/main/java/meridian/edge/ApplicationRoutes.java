@@ -18,7 +18,8 @@ import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.component.api.ResourceKind;
 import meridian.server.Refusal;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** Stores each application's {@link GatewayFragment}. */
 final class ApplicationRoutes {
@@ -34,8 +35,15 @@ final class ApplicationRoutes {
     }
 
     /** @throws IllegalArgumentException as {@link GatewayFragment#merge} */
-    GatewayConfig merge(String base, Map<String, String> fragments) {
-        return GatewayFragment.merge(base, fragments, limits, node);
+    GatewayConfig merge(String base, Map<String, Tree> fragments) {
+        return GatewayFragment.merge(YamlText.parseUntrusted(base), fragments, limits, node);
+    }
+
+    /** Parses stored fragments, and returns them in the order of their keys. */
+    static Map<String, Tree> parse(Map<String, String> texts) {
+        Map<String, Tree> fragments = new TreeMap<>();
+        texts.forEach((key, text) -> fragments.put(key, YamlText.parseUntrusted(text)));
+        return fragments;
     }
 
     /** @param listener receives all fragments, ordered by application */
@@ -67,9 +75,11 @@ final class ApplicationRoutes {
     }
 
     /** Checks the configuration that the gateway would have with this fragment. */
-    void check(String base, String key, String text) {
-        Map<String, String> all = new TreeMap<>(all());
-        all.put(key, text);
+    void check(String base, String key, Tree fragment) {
+        Map<String, String> others = new TreeMap<>(all());
+        others.remove(key);
+        Map<String, Tree> all = parse(others);
+        all.put(key, fragment);
         Refusal.unless(!merge(base, all).listeners().isEmpty(), REFUSED, "the gateway has no listener");
     }
 
@@ -102,17 +112,19 @@ final class ApplicationRoutes {
 
             @Override
             public void check(Request request, Change<EmbeddedFile> change) {
-                ApplicationRoutes.this.check(
-                        base.get(),
-                        change.name(),
-                        YamlTree.write(change.wanted().settings()));
+                var _ = checkedText(change);
             }
 
             @Override
             public void apply(Request request, Change<EmbeddedFile> change) {
                 // Another application's routes may have changed since the check.
-                check(request, change);
-                store(change.name(), YamlTree.write(change.wanted().settings()));
+                store(change.name(), checkedText(change));
+            }
+
+            private String checkedText(Change<EmbeddedFile> change) {
+                ApplicationRoutes.this.check(
+                        base.get(), change.name(), change.wanted().settings());
+                return change.wanted().text();
             }
 
             @Override

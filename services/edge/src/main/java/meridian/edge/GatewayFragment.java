@@ -11,7 +11,7 @@ import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.Fields;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 
 /** The part of a gateway's configuration that an application file contributes. */
 record GatewayFragment(
@@ -25,15 +25,15 @@ record GatewayFragment(
 
     /**
      * @param fragments by application, or {@link RoutesOfServices#KEY}. Their routes come first, in this order
-     * @throws IllegalArgumentException if a text is invalid or exceeds the limits, or two define the same name
+     * @throws IllegalArgumentException if one is invalid or exceeds the limits, or two define the same name
      */
-    static GatewayConfig merge(String base, Map<String, String> fragments, StoredLimits limits, NodeContext node) {
+    static GatewayConfig merge(Tree base, Map<String, Tree> fragments, StoredLimits limits, NodeContext node) {
         Disk disk = node.environment().disk();
-        GatewayConfig own = limits.parse(base, disk, GatewayConfig::read);
+        GatewayConfig own = limits.read(base, disk, GatewayConfig::read);
         GatewayFragment ofKey = new GatewayFragment(own.listeners(), own.services(), own.routes());
         GatewayFragment all = new GatewayFragment(Map.of(), Map.of(), List.of());
-        for (Map.Entry<String, String> each : fragments.entrySet()) {
-            GatewayFragment next = limits.parse(each.getValue(), disk, GatewayFragment::read);
+        for (Map.Entry<String, Tree> each : fragments.entrySet()) {
+            GatewayFragment next = limits.read(each.getValue(), disk, GatewayFragment::read);
             all = all.plus(each.getKey().equals(RoutesOfServices.KEY) ? next.withoutReplaced(ofKey, all) : next);
         }
         limits.requireBuckets(own.routes(), all.routes());
@@ -43,12 +43,11 @@ record GatewayFragment(
         return merged;
     }
 
-    static Map<String, String> applicationsByService(Map<String, String> fragments) {
+    static Map<String, String> applicationsByService(Map<String, Tree> fragments) {
         Map<String, String> applications = new HashMap<>();
-        fragments.forEach((application, text) -> {
-            if (!application.equals(RoutesOfServices.KEY)
-                    && new YamlTree(text).content().get("services") instanceof Map<?, ?> services) {
-                services.keySet().forEach(name -> applications.put(name.toString(), application));
+        fragments.forEach((application, fragment) -> {
+            if (!application.equals(RoutesOfServices.KEY)) {
+                fragment.get("services").entries().keySet().forEach(name -> applications.put(name, application));
             }
         });
         return applications;

@@ -45,20 +45,20 @@ public final class RoutesKind extends EmbeddedKind<ResourceKind.NoStatus> {
 
     @Override
     public EmbeddedFile parse(Declaration declaration) {
-        ConfigFile.readUntrusted(declaration.yaml(), GatewayFragment::read);
-        return EmbeddedFile.of(declaration);
+        ConfigFile.read(declaration.settings(), GatewayFragment::read);
+        return new EmbeddedFile(declaration.settings());
     }
 
     @Override
     public List<Port> ports(Declaration declaration) {
-        Draft<GatewayFragment> draft = ConfigFile.draftUntrusted(declaration.yaml(), GatewayFragment::read);
+        Draft<GatewayFragment> draft = ConfigFile.draft(declaration.settings(), GatewayFragment::read);
         return draft.value().listeners().entrySet().stream()
-                .flatMap(each -> ports(List.of("listeners", each.getKey(), "address"), each.getValue()))
-                .filter(port -> draft.isValid(String.join(".", port.path())))
+                .flatMap(each -> ports("listeners." + each.getKey() + ".address", each.getValue()))
+                .filter(port -> draft.isValid(port.path()))
                 .toList();
     }
 
-    private static Stream<Port> ports(List<String> path, GatewayListenerConfig config) {
+    private static Stream<Port> ports(String path, GatewayListenerConfig config) {
         Stream<Boolean> transports = config.http3()
                 ? Stream.of(false, true)
                 : Stream.of(config.protocol() == GatewayListenerConfig.Protocol.UDP);

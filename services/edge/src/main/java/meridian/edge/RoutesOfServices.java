@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.component.ServiceRoutes;
-import meridian.server.config.YamlTree;
+import meridian.server.Json;
+import meridian.server.config.YamlText;
 
 /**
  * Turns the routes of applications' services into one {@link GatewayFragment}.
@@ -32,14 +33,14 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
                 route.service(), Map.of("discover", new TreeMap<>(Map.of("by", "registry", "name", route.service())))));
         return all.isEmpty()
                 ? ""
-                : YamlTree.write(new TreeMap<>(Map.of(
+                : YamlText.write(Json.tree(new TreeMap<>(Map.of(
                         "listeners", Map.of("services", Map.of("address", listen.toString())),
                         "services", services,
                         "routes",
                                 all.stream()
                                         .sorted(ORDER)
                                         .map(RoutesOfServices::keys)
-                                        .toList())));
+                                        .toList()))));
     }
 
     private static Map<String, Object> keys(ServiceRoutes.Route route) {
@@ -50,7 +51,7 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
 
     @Override
     public void check(List<ServiceRoutes.Route> all) {
-        routes.check(gateway.base(), KEY, text(all));
+        routes.check(gateway.base(), KEY, YamlText.parseUntrusted(text(all)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.server.config.Tree;
 import meridian.store.KeyValue;
 import meridian.store.watch.KeyRangeWatcher;
 import org.jspecify.annotations.Nullable;
@@ -111,9 +112,10 @@ final class StoredGateway implements AutoCloseable {
             closeGateway();
             return;
         }
-        GatewayConfig config = routes.merge(base(), allowed);
+        Map<String, Tree> parsed = ApplicationRoutes.parse(allowed);
+        GatewayConfig config = routes.merge(base(), parsed);
         context.node()
-                .ifPresent(node -> node.residency().setApplications(GatewayFragment.applicationsByService(allowed)));
+                .ifPresent(node -> node.residency().setApplications(GatewayFragment.applicationsByService(parsed)));
         if (gateway == null) {
             gateway = Gateway.start(config, context);
         } else {

@@ -18,6 +18,7 @@ import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
+import meridian.server.config.Tree;
 
 /**
  * What a configuration in the store may name. The gateway reads and writes with the node's rights, and the user who wrote the
@@ -57,10 +58,10 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
                 section.values("buckets", Kinds.TEXT, "The buckets that the routes of `edge.key` may serve."));
     }
 
-    /** @throws IllegalArgumentException if the text is invalid, or names a path outside the folders */
-    <T> T parse(String text, Disk disk, Fields.Part<T> part) {
+    /** @throws IllegalArgumentException if the tree is invalid, or names a path outside the folders */
+    <T> T read(Tree tree, Disk disk, Fields.Part<T> part) {
         return ConfigFile.readConfined(
-                text,
+                tree,
                 folders.isEmpty() ? Path.of("") : folders.getFirst(),
                 path -> contains(path, disk)
                         ? Optional.empty()

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Machine;
 import meridian.edge.route.RouteConfig;
+import meridian.server.config.YamlText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ class StoredLimitsTest {
     }
 
     private GatewayConfig parse(String text) {
-        return limits.parse(text, Machine.disk(), GatewayConfig::read);
+        return limits.read(YamlText.parseUntrusted(text), Machine.disk(), GatewayConfig::read);
     }
 
     @ParameterizedTest

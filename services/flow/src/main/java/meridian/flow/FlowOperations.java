@@ -27,6 +27,7 @@ import meridian.component.api.Resource;
 import meridian.pipeline.Names;
 import meridian.pipeline.PipelineFile;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /** Serves {@link PipelineKind} and {@link FlowApi}. */
 record FlowOperations(NodeContext node, FlowState state, Resources resources, Deployer deployer, Statuses statuses)
@@ -139,22 +140,31 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         return resources
                 .flows()
                 .of(
-                        PipelineFile.parse(spec.text(name)).pipeline(),
+                        PipelineFile.read(spec.named(name).settings()).pipeline(),
                         state.find(name).map(each -> each.version().cluster()).orElse(""));
     }
 
     /** An existing pipeline stays on its Flink cluster. */
     private FlowApi.Checked deploy(Request request, Change<EmbeddedFile> change, Set<String> pending, boolean runs) {
-        String text = change.wanted().text(change.name());
+        EmbeddedFile wanted = change.wanted().named(change.name());
+        String text = wanted.text();
         String cluster =
                 change.current().isEmpty() ? "" : status(request, change.name()).cluster();
-        PipelineFile file = file(request, text, cluster);
-        return Refusal.unlessStopping(() ->
-                deployer.deploy(file, new FlowApi.Deploy(text, cluster, false, false), request.owner(), pending, runs));
+        PipelineFile file = permitted(request, PipelineFile.read(wanted.settings()), cluster);
+        try {
+            return Refusal.unlessStopping(() -> deployer.deploy(
+                    file, new FlowApi.Deploy(text, cluster, false, false), request.owner(), pending, runs));
+        } catch (InvalidConfigException e) {
+            // The worker has read the stored text, whose lines are not those of the user's file.
+            throw e.withoutLines();
+        }
     }
 
     private static PipelineFile file(Request request, String text, String cluster) {
-        PipelineFile file = PipelineFile.parse(text);
+        return permitted(request, PipelineFile.parse(text), cluster);
+    }
+
+    private static PipelineFile permitted(Request request, PipelineFile file, String cluster) {
         request.require(file.pipeline().name(), Permissions.denial(request.user(), file.pipeline(), cluster));
         return file;
     }

@@ -1,9 +1,7 @@
 package meridian.flow;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import meridian.cluster.Residency;
 import meridian.component.Topics;
 import meridian.component.api.Declaration;
@@ -46,12 +44,11 @@ public final class PipelineKind extends EmbeddedKind<FlowApi.Status> {
     public EmbeddedFile parse(Declaration declaration) {
         String home =
                 declaration.residency().orThrow().home(declaration.inherited().home());
-        Map<String, Object> settings = new LinkedHashMap<>(declaration.settings());
-        settings.keySet().removeAll(ResidencyKeys.ALL);
-        EmbeddedFile file = home.isEmpty()
-                ? new EmbeddedFile(settings)
-                : new EmbeddedFile(settings).withDefault(Declaration.HOME, home);
-        PipelineFile.parse(file.text(declaration.name()));
+        EmbeddedFile file = new EmbeddedFile(declaration.settings().without(ResidencyKeys.ALL));
+        if (!home.isEmpty()) {
+            file = file.withDefault(Declaration.HOME, home);
+        }
+        PipelineFile.read(file.named(declaration.name()).settings());
         return file;
     }
 

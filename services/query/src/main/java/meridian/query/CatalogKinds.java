@@ -87,7 +87,7 @@ public final class CatalogKinds {
                             Kind.oneOf(Source.Mask.class),
                             "By column: hash, last4 or redact (default: the current ones).")
                     .forEach((column, mask) -> masks.put(column, Kind.written(mask)));
-            return new ViewSpec(sql, declaration.settings().get("masks") == null ? null : masks);
+            return new ViewSpec(sql, declaration.settings().get("masks").isNothing() ? null : masks);
         }
 
         /** It gets the current columns of its sources. */

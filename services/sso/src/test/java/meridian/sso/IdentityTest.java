@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.api.Declaration;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +27,7 @@ class IdentityTest {
 
     static ProviderSpec parse(String yaml) {
         return ProviderKind.KIND.parse(new Declaration(
-                "company", new YamlTree(yaml).content(), new VoterPlacement("", Survival.NONE), List.of(), false));
+                "company", YamlText.parse(yaml), new VoterPlacement("", Survival.NONE), List.of(), false));
     }
 
     private static Identity person(Map<String, Object> claims) {

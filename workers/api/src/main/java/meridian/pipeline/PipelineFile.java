@@ -14,7 +14,8 @@ import meridian.server.config.Description;
 import meridian.server.config.Draft;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
-import meridian.server.config.RawSettings;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** Parses a pipeline file, and finds the errors that need neither SQL nor the cluster. */
 public final class PipelineFile {
@@ -23,20 +24,23 @@ public final class PipelineFile {
 
     private final Draft<Pipeline> draft;
     private final Pipeline pipeline;
-    private final RawSettings values;
-    private final List<String> lines;
+    private final Tree tree;
     private final List<Problem> errors = new ArrayList<>();
 
-    private PipelineFile(String text) {
-        this.draft = ConfigFile.draftUntrusted(text, Pipeline::read);
+    private PipelineFile(Tree tree) {
+        this.tree = tree;
+        this.draft = ConfigFile.draft(tree, Pipeline::read);
         this.pipeline = draft.value();
-        this.values = RawSettings.in(text);
-        this.lines = text.lines().toList();
     }
 
     /** @throws IllegalArgumentException with a line for each error */
     public static PipelineFile parse(String text) {
-        PipelineFile file = new PipelineFile(text);
+        return read(YamlText.parseUntrusted(text));
+    }
+
+    /** As {@link #parse}, for a pipeline within an application file or a request. */
+    public static PipelineFile read(Tree tree) {
+        PipelineFile file = new PipelineFile(tree);
         file.validate();
         InvalidConfigException.throwIfAny(file.errors);
         return file;
@@ -57,9 +61,8 @@ public final class PipelineFile {
 
     /** @param lineInValue from 1; 0 if it is unknown */
     public Problem error(String path, int lineInValue, String message) {
-        int line = values.lineOf(path);
-        boolean isBlock = lineInValue > 0 && lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
-        return Problem.at(line + (isBlock ? lineInValue : 0), path, message);
+        Tree value = tree.find(path);
+        return Problem.at(value.line() + (value.isBlock() ? lineInValue : 0), path, message);
     }
 
     private void require(boolean condition, String path, String message) {
@@ -112,8 +115,8 @@ public final class PipelineFile {
 
     private void onlyFor(boolean applies, String what, String at, String... keys) {
         Stream.of(keys)
-                .forEach(
-                        key -> require(applies || values.get(at + key).isEmpty(), at + key, "applies only to " + what));
+                .forEach(key ->
+                        require(applies || tree.find(at + key).isNothing(), at + key, "applies only to " + what));
     }
 
     private void validateInput(String at, Source source) {

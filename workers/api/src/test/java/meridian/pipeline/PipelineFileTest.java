@@ -30,7 +30,7 @@ class PipelineFileTest {
         column: placed | column: placd               | line 6: sources.orders.time.column: there is no column placd; did you mean placed?
         column: placed | column: id                  | must have the type timestamp
         from: orders   | from: order                 | line 8: sinks.copy.from: there is no source or step order
-        topic: input   | bounded: true               | line 4: sources.orders: needs exactly one of topic
+        topic: input   | bounded: true               | line 3: sources.orders: needs exactly one of topic
         topic: input   | topic: meridian-flow.a.b    | line 4:
         topic: input   | files: s3://lake/a/../b     | is not a location
         topic: input   | files: file:///etc          | is not a location

@@ -16,7 +16,7 @@ import meridian.command.Failure;
 import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 
 /** The application file of {@code meridian dev --app}. */
 record DevApplication(Path file, Installation installation, Screen screen, Disk disk) {
@@ -33,7 +33,9 @@ record DevApplication(Path file, Installation installation, Screen screen, Disk 
 
     private Set<String> sections() {
         try {
-            return new YamlTree(Bytes.wrap(disk.read(file)).toUtf8()).content().keySet();
+            return YamlText.parseUntrusted(Bytes.wrap(disk.read(file)).toUtf8())
+                    .entries()
+                    .keySet();
         } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(file, e), e);
         }

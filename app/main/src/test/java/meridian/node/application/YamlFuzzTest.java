@@ -38,11 +38,11 @@ class YamlFuzzTest extends FuzzTarget {
 
     /**
      * The cost is linear, but the factor is large. A service or a resource takes as little as three bytes of a file.
-     * Reading the former allocates 20 KB, and the latter, which is written and parsed again, 125 KB.
+     * Reading one allocates up to 20 KB.
      */
     @Override
     protected Allowance allowance(String input) {
-        long bytesPerByte = input.startsWith("a") ? 48 << 10 : input.startsWith("g") ? 16 << 10 : 1 << 10;
+        long bytesPerByte = input.startsWith("a") || input.startsWith("g") ? 16 << 10 : 1 << 10;
         return new Allowance((64 << 20) + bytesPerByte * input.length(), Duration.ofSeconds(10));
     }
 
@@ -53,8 +53,7 @@ class YamlFuzzTest extends FuzzTarget {
         ApplicationFile.kindsAndRole(Components.ALL)
                 .forEach(kind -> file.declarations(kind).forEach(each -> {
                     kind.nameProblem(each.name());
-                    file.problems()
-                            .attempt(ApplicationFile.path(kind, each.name()), each.yaml(), () -> kind.parse(each));
+                    file.problems().attempt(each.settings(), () -> kind.parse(each));
                     kind.ports(each);
                 }));
         file.problems().throwIfAny();

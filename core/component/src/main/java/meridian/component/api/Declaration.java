@@ -1,10 +1,7 @@
 package meridian.component.api;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
@@ -17,7 +14,7 @@ import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 
 /**
  * The keys that a user has written for one resource: in an application file, or in a request.
@@ -27,11 +24,7 @@ import meridian.server.config.YamlTree;
  * @param checksInherited whether to report it if the cluster lacks nodes for the inherited placement
  */
 public record Declaration(
-        String name,
-        Map<String, Object> settings,
-        VoterPlacement inherited,
-        List<Site> sites,
-        boolean checksInherited) {
+        String name, Tree settings, VoterPlacement inherited, List<Site> sites, boolean checksInherited) {
     public static final String HOME = "home";
     public static final String SURVIVE = "survive";
 
@@ -47,12 +40,12 @@ public record Declaration(
             "");
 
     static final Declaration EXAMPLE =
-            new Declaration("", Map.of(), new VoterPlacement("", Survival.NONE), List.of(), false);
+            new Declaration("", Tree.EMPTY, new VoterPlacement("", Survival.NONE), List.of(), false);
 
     private static final Duration SITES_TIMEOUT = Duration.ofSeconds(10);
 
     /** Declares a new resource outside an application. By default it is at home in this node's region. */
-    public static Declaration ofNew(Cluster cluster, String name, Map<String, Object> settings) {
+    public static Declaration ofNew(Cluster cluster, String name, Tree settings) {
         List<Site> sites = awaitSites(cluster);
         Residency residency = residency(settings, Residency.ANYWHERE).value();
         return new Declaration(
@@ -63,9 +56,9 @@ public record Declaration(
                 isPlaced(settings));
     }
 
-    static boolean isPlaced(Map<String, Object> settings) {
-        return settings.get(HOME) != null
-                || settings.get(SURVIVE) != null
+    static boolean isPlaced(Tree settings) {
+        return !settings.get(HOME).isNothing()
+                || !settings.get(SURVIVE).isNothing()
                 || residency(settings, Residency.ANYWHERE).value().restricts();
     }
 
@@ -103,20 +96,16 @@ public record Declaration(
                 : HOME;
     }
 
-    public Declaration with(Map<String, Object> others) {
+    public Declaration with(Tree others) {
         return new Declaration(name, others, inherited, sites, checksInherited);
-    }
-
-    public String yaml() {
-        return YamlTree.write(settings);
     }
 
     /** Reads one of the {@link ResourceKind#secretKeys}, exactly as it was sent; empty if it was not. */
     public String secret(Fields fields, String key, String meaning) {
         var _ = fields.optional(key, Kinds.TEXT, meaning);
-        Object value = Objects.requireNonNullElse(settings.get(key), "");
-        fields.check(value instanceof String, key, key + " is not a text");
-        return value.toString();
+        Tree value = settings.get(key);
+        fields.check(value.isValue() || value.isNothing(), key, key + " is not a text");
+        return value.isValue() ? value.text() : "";
     }
 
     /** Returns the resource's own residency, or the inherited one. */
@@ -124,10 +113,8 @@ public record Declaration(
         return residency(settings, inherited.residency());
     }
 
-    private static Draft<Residency> residency(Map<String, Object> settings, Residency inherited) {
-        Map<String, Object> own = new LinkedHashMap<>(settings);
-        own.keySet().retainAll(ResidencyKeys.ALL);
-        return ConfigFile.draftUntrusted(YamlTree.write(own), fields -> ResidencyKeys.read(fields, inherited));
+    private static Draft<Residency> residency(Tree settings, Residency inherited) {
+        return ConfigFile.draft(settings.only(ResidencyKeys.ALL), fields -> ResidencyKeys.read(fields, inherited));
     }
 
     /** Reads the keys {@code home} and {@code survive}, and those of the residency. */
@@ -148,10 +135,11 @@ public record Declaration(
         VoterPlacement own = given.home().isEmpty() && !given.equals(inherited)
                 ? new VoterPlacement(given.residency().home(""), given.survival(), 0, given.residency())
                 : given;
-        own.lack(sites)
-                .filter(_ -> !own.home().isEmpty() || own.survival() != inherited.survival())
-                .ifPresent(problem ->
-                        fields.check(own.equals(inherited) && !checksInherited, keyAtFault(own, sites), problem));
+        boolean isPlaced = !own.home().isEmpty() || own.survival() != inherited.survival();
+        boolean isChecked = checksInherited || !own.equals(inherited);
+        if (isPlaced && isChecked) {
+            own.lack(sites).ifPresent(problem -> fields.check(false, keyAtFault(own, sites), problem));
+        }
         return own;
     }
 }

@@ -1,33 +1,41 @@
 package meridian.component.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import meridian.server.config.YamlTree;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
+import meridian.server.Json;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** The settings of a resource that also has a file of its own, without the key {@code name}. */
-public record EmbeddedFile(@JsonValue Map<String, Object> settings) {
+public record EmbeddedFile(Tree settings) {
     private static final String NAME = "name";
 
-    public static EmbeddedFile of(Declaration declaration) {
-
-        return new EmbeddedFile(declaration.settings());
-    }
-
+    /** Parses a stored {@link #text}. */
     public static EmbeddedFile parse(String text) {
-        Map<String, Object> settings = new YamlTree(text).content();
-        settings.remove(NAME);
-        return new EmbeddedFile(settings);
+        return new EmbeddedFile(YamlText.parseUntrusted(text).without(Set.of(NAME)));
     }
 
-    /** The key is appended, so that the others keep their lines. */
+    @JsonValue
+    public JsonNode json() {
+        return settings.json();
+    }
+
     public EmbeddedFile withDefault(String key, Object value) {
-        Map<String, Object> more = new LinkedHashMap<>(settings);
-        more.putIfAbsent(key, value);
-        return new EmbeddedFile(more);
+        return settings.get(key).isNothing() ? new EmbeddedFile(settings.with(key, Json.tree(value))) : this;
     }
 
-    public String text(String name) {
-        return YamlTree.write(withDefault(NAME, name).settings);
+    /** Returns the settings as those of a file of its own. */
+    public EmbeddedFile named(String name) {
+        return withDefault(NAME, name);
+    }
+
+    /**
+     * Returns the text to store.
+     *
+     * @throws InvalidConfigException if it is too long to be parsed again
+     */
+    public String text() {
+        return YamlText.requireParsable(YamlText.write(json()));
     }
 }

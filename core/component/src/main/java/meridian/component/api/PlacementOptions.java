@@ -1,8 +1,7 @@
 package meridian.component.api;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,10 +22,8 @@ public final class PlacementOptions {
     }
 
     /** Returns those that are set, as the keys of a spec. */
-    public static Map<String, Object> keys(@Nullable String home, @Nullable String survive) {
-        Map<String, Object> keys = new LinkedHashMap<>();
-        Optional.ofNullable(home).ifPresent(region -> keys.put(Declaration.HOME, region));
-        Optional.ofNullable(survive).ifPresent(goal -> keys.put(Declaration.SURVIVE, goal));
-        return keys;
+    public static ObjectNode keys(@Nullable String home, @Nullable String survive) {
+        ObjectNode keys = Json.object().put(Declaration.HOME, home).put(Declaration.SURVIVE, survive);
+        return keys.removeNulls();
     }
 }

@@ -103,6 +103,6 @@ final class RequestBody {
     }
 
     static InvalidConfigException invalid(String path, @Nullable String message) {
-        return new InvalidConfigException(List.of(InvalidConfigException.Problem.at(0, path, String.valueOf(message))));
+        return InvalidConfigException.at(0, path, String.valueOf(message));
     }
 }

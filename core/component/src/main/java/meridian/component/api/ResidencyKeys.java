@@ -1,12 +1,12 @@
 package meridian.component.api;
 
-import java.util.LinkedHashMap;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.cluster.Residency;
 import meridian.cluster.Site;
+import meridian.server.Json;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -53,12 +53,18 @@ public final class ResidencyKeys {
         return own;
     }
 
-    public static Map<String, Object> write(Residency residency) {
-        Map<String, Object> keys = new LinkedHashMap<>();
-        keys.put(REGIONS, residency.regions());
-        keys.put(STRICT, Boolean.toString(residency.strict()));
-        keys.put(EXPORTS, residency.exports());
-        keys.values().removeAll(List.of(List.of(), "false"));
+    /** Returns the keys that differ from their defaults, in the form of {@link Tree#json}. */
+    public static ObjectNode write(Residency residency) {
+        ObjectNode keys = Json.object();
+        if (!residency.regions().isEmpty()) {
+            keys.set(REGIONS, Json.tree(residency.regions()));
+        }
+        if (residency.strict()) {
+            keys.put(STRICT, "true");
+        }
+        if (!residency.exports().isEmpty()) {
+            keys.set(EXPORTS, Json.tree(residency.exports()));
+        }
         return keys;
     }
 
@@ -74,8 +80,10 @@ public final class ResidencyKeys {
 
     /** Returns a message if a file would end a residency only because it does not mention it. */
     public static Optional<String> implicitRemoval(Residency current, Residency wanted, boolean isWritten) {
+        if (isWritten || wanted.restricts() || !current.restricts()) {
+            return Optional.empty();
+        }
         return Optional.of("it has the residency " + current.describe() + ": write that, or remove it with `residency: "
-                        + ANYWHERE + "`")
-                .filter(_ -> current.restricts() && !wanted.restricts() && !isWritten);
+                + ANYWHERE + "`");
     }
 }

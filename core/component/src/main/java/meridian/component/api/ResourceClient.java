@@ -36,17 +36,17 @@ public record ResourceClient<T>(ResourceKind<?, T> kind, ClusterConnection clust
         return item(send("GET", path(name), Json.object(), Map.of()));
     }
 
-    public Item<T> create(String name, Map<String, Object> spec, boolean dryRun) {
+    public Item<T> create(String name, JsonNode spec, boolean dryRun) {
         return put(name, spec, Map.of("If-None-Match", "*"), dryRun);
     }
 
     /** @param version of the spec that this one replaces, or {@code *} for any */
-    public Item<T> update(String name, Map<String, Object> spec, String version, boolean dryRun) {
+    public Item<T> update(String name, JsonNode spec, String version, boolean dryRun) {
         return put(name, spec, Map.of("If-Match", version), dryRun);
     }
 
-    private Item<T> put(String name, Map<String, Object> spec, Map<String, String> headers, boolean dryRun) {
-        return item(send("PUT", path(name) + (dryRun ? "?dry-run=true" : ""), Json.tree(spec), headers));
+    private Item<T> put(String name, JsonNode spec, Map<String, String> headers, boolean dryRun) {
+        return item(send("PUT", path(name) + (dryRun ? "?dry-run=true" : ""), spec, headers));
     }
 
     public void delete(String name) {

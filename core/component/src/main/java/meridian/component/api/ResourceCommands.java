@@ -1,11 +1,11 @@
 package meridian.component.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +33,8 @@ import meridian.command.Waiting;
 import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -61,7 +62,7 @@ public final class ResourceCommands<T> {
     private BiFunction<String, Remote, String> naming = (name, _) -> name;
 
     private boolean usesSpace;
-    private BiPredicate<Map<String, Object>, Boolean> needsSecret = (_, _) -> false;
+    private BiPredicate<JsonNode, Boolean> needsSecret = (_, _) -> false;
 
     /** Prints something about a new resource. */
     public interface Created<T> {
@@ -142,7 +143,7 @@ public final class ResourceCommands<T> {
      *
      * @param needed receives the spec, and whether the resource is new
      */
-    public ResourceCommands<T> prompting(BiPredicate<Map<String, Object>, Boolean> needed) {
+    public ResourceCommands<T> prompting(BiPredicate<JsonNode, Boolean> needed) {
         needsSecret = needed;
         return this;
     }
@@ -328,31 +329,37 @@ public final class ResourceCommands<T> {
         }
 
         /** Returns the file's keys, or else these, with those of the options. */
-        final Map<String, Object> spec(Map<String, Object> base, boolean isNew) {
-            Map<String, Object> spec = base;
-            if (file != null) {
-                try {
-                    spec = new YamlTree(read(file)).content();
-                } catch (InvalidConfigException e) {
-                    throw new Failure(Text.printableLines(file + ": " + e.getMessage()), e);
-                }
-                // The output of show has the keys below "spec".
-                if (spec.containsKey("status") && spec.get("spec") instanceof Map<?, ?> shown) {
-                    spec = YamlTree.contentOf(Json.tree(shown));
-                }
-                spec.remove("name", name);
-            }
+        final ObjectNode spec(ObjectNode base, boolean isNew) {
+            ObjectNode spec = file == null ? base : keysIn(file);
             options().addTo(spec, text -> text.equals("-") ? read(Path.of(text)) : text);
             if (!dryRun && needsSecret.test(spec, isNew)) {
                 for (String key : kind.secretKeys()) {
-                    spec.computeIfAbsent(key, _ -> context.passwords().fresh(name));
+                    if (!spec.hasNonNull(key)) {
+                        spec.put(key, context.passwords().fresh(name));
+                    }
                 }
             }
             return spec;
         }
 
+        private ObjectNode keysIn(Path path) {
+            Tree keys;
+            try {
+                keys = YamlText.parseUntrusted(read(path));
+            } catch (InvalidConfigException e) {
+                throw new Failure(Text.printableLines(path + ": " + e.getMessage()), e);
+            }
+            // The output of show has the keys below "spec".
+            if (keys.has("status") && keys.get("spec").isGroup()) {
+                keys = keys.get("spec");
+            }
+            return keys.get("name").text().equals(name)
+                    ? keys.without(Set.of("name")).object()
+                    : keys.object();
+        }
+
         final void create(ResourceClient<T> client, String full) {
-            Item<T> accepted = client.create(full, spec(new LinkedHashMap<>(), true), dryRun);
+            Item<T> accepted = client.create(full, spec(Json.object(), true), dryRun);
             Item<T> item = dryRun || kind.pending(accepted.observed()).isEmpty()
                     ? accepted
                     : waiting.follow(() -> client.get(full), now -> kind.pending(now.observed()), STEP_TIMEOUT, screen);
@@ -413,7 +420,7 @@ public final class ResourceCommands<T> {
                 throw new Failure(
                         "You may not read the settings of " + kind.label(full) + ": give all of them with -f.");
             }
-            Map<String, Object> next = spec(YamlTree.contentOf(Objects.requireNonNullElse(spec, Json.object())), false);
+            ObjectNode next = spec(spec == null ? Json.object() : spec.deepCopy(), false);
             report(
                     client.update(full, next, Objects.requireNonNullElse(current.version(), "*"), dryRun),
                     "Updated",

@@ -5,6 +5,7 @@ import static meridian.server.Refusal.Code.CHANGED;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,10 +27,9 @@ import meridian.cluster.SystemState;
 import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
 import meridian.server.AdminRequest;
-import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests for one {@link Resource}, with authorization, paging, preconditions, locks and auditing. */
@@ -66,17 +66,15 @@ public final class ResourceHandler<S, T> {
     }
 
     /** Returns the keys of a spec together with those of a residency. */
-    public Map<String, Object> keys(S spec, Residency residency) {
-        Map<String, Object> keys = kind.keys(spec);
-        keys.putAll(ResidencyKeys.write(residency));
-        return keys;
+    public ObjectNode keys(S spec, Residency residency) {
+        return kind.keys(spec).setAll(ResidencyKeys.write(residency));
     }
 
     private Item<T> withResidency(Item<T> item, Residency residency) {
         if (!residency.restricts() || !(item.spec() instanceof ObjectNode spec)) {
             return item;
         }
-        ObjectNode keys = spec.deepCopy().setAll((ObjectNode) Json.tree(ResidencyKeys.write(residency)));
+        ObjectNode keys = spec.deepCopy().setAll(ResidencyKeys.write(residency));
         return new Item<>(item.name(), keys, item.status(), Specs.version(keys));
     }
 
@@ -143,26 +141,18 @@ public final class ResourceHandler<S, T> {
     /** With {@code ?dry-run} it only checks the request. */
     Item<T> put(Request request, String name, AdminRequest http) {
         require(request, Resource.Use.PUT, name);
-        Map<String, Object> settings = YamlTree.contentOf(RequestBody.parse(http.body()));
-        try {
-            if (http.parameter("dry-run")
-                    .filter(value -> !value.equals("false"))
-                    .isPresent()) {
-                Change<S> planned = plan(request, name, settings, http);
-                return visible(
-                        request.user(),
-                        withResidency(kind.item(name, planned.wanted(), null), planned.residency()),
-                        kind.schema());
-            }
-            try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
-                Change<S> change = plan(request, name, settings, http);
-                return observe(request, name, hasEffect(change) ? execute(request, change) : change.wanted());
-            }
-        } catch (InvalidConfigException e) {
-            // The lines are those of a text that the user has never seen.
-            throw new InvalidConfigException(e.problems().stream()
-                    .map(problem -> new InvalidConfigException.Problem(0, problem.path(), problem.text()))
-                    .toList());
+        Tree settings = Tree.ofUntrusted(RequestBody.parse(http.body()));
+        boolean isDryRun = !http.parameter("dry-run").orElse("false").equals("false");
+        if (isDryRun) {
+            Change<S> planned = plan(request, name, settings, http);
+            return visible(
+                    request.user(),
+                    withResidency(kind.item(name, planned.wanted(), null), planned.residency()),
+                    kind.schema());
+        }
+        try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
+            Change<S> change = plan(request, name, settings, http);
+            return observe(request, name, hasEffect(change) ? execute(request, change) : change.wanted());
         }
     }
 
@@ -187,7 +177,7 @@ public final class ResourceHandler<S, T> {
         return current;
     }
 
-    private Change<S> plan(Request request, String name, Map<String, Object> settings, AdminRequest http) {
+    private Change<S> plan(Request request, String name, Tree settings, AdminRequest http) {
         Optional<S> current = requireVersion(name, http);
         if (current.isEmpty()) {
             kind.nameProblem(name).ifPresent(problem -> {
@@ -232,11 +222,11 @@ public final class ResourceHandler<S, T> {
                                     .filter(flow -> !flow.by().equals(kind.id(name)))),
                     next);
             resource.check(request, change);
-            List<ResourceKind.Port> open = current.map(spec -> kind.ports(declaration.with(kind.keys(spec))))
+            List<ResourceKind.Port> open = current.map(spec -> kind.ports(declaration.with(Tree.of(kind.keys(spec)))))
                     .orElse(List.of());
             for (ResourceKind.Port port : kind.ports(declaration)) {
                 ports.problem(port, open).ifPresent(problem -> {
-                    throw RequestBody.invalid(String.join(".", port.path()), problem);
+                    throw RequestBody.invalid(port.path(), problem);
                 });
             }
         }
@@ -271,10 +261,15 @@ public final class ResourceHandler<S, T> {
     }
 
     /** A name keeps its residency if a client has deleted the resource through its own protocol. */
-    private Declaration declareNew(String name, Map<String, Object> settings) {
-        Map<String, Object> all = new LinkedHashMap<>(settings);
-        if (!all.containsKey(ResidencyKeys.REGIONS)) {
-            ResidencyKeys.write(residencyOf(name)).forEach(all::putIfAbsent);
+    private Declaration declareNew(String name, Tree settings) {
+        Tree all = settings;
+        if (!settings.has(ResidencyKeys.REGIONS)) {
+            for (Map.Entry<String, JsonNode> kept :
+                    ResidencyKeys.write(residencyOf(name)).properties()) {
+                if (settings.get(kept.getKey()).isNothing()) {
+                    all = all.with(kept.getKey(), kept.getValue());
+                }
+            }
         }
         return Declaration.ofNew(node.cluster(), name, all);
     }
@@ -284,13 +279,12 @@ public final class ResourceHandler<S, T> {
     }
 
     /** A resource stays where it is, unless the request says otherwise. */
-    private Declaration declareUpdate(String name, Map<String, Object> settings, Map<String, Object> current) {
+    private Declaration declareUpdate(String name, Tree settings, JsonNode current) {
         VoterPlacement placement = new VoterPlacement(
-                current.getOrDefault(Declaration.HOME, "").toString(),
-                Survival.parse(current.getOrDefault(Declaration.SURVIVE, Survival.NONE.word())
-                        .toString()));
+                current.path(Declaration.HOME).asText(),
+                Survival.parse(current.path(Declaration.SURVIVE).asText(Survival.NONE.word())));
         // A request that names the regions states the whole residency.
-        Residency inherited = settings.containsKey(ResidencyKeys.REGIONS)
+        Residency inherited = settings.has(ResidencyKeys.REGIONS)
                 ? Residency.in(residencyOf(name).regions())
                 : residencyOf(name);
         return new Declaration(name, settings, placement.within(inherited), Declaration.sites(node.cluster()), false);

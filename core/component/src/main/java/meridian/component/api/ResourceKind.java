@@ -9,13 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.base.Address;
-import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Draft;
 import meridian.server.config.Fields;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +48,10 @@ public abstract class ResourceKind<S, T> {
     /**
      * A port that the nodes open for a resource.
      *
-     * @param path of its key in the spec
+     * @param path of its key in the spec, such as {@code listeners.web.address}
      * @param shared whether the nodes of a host all listen on it, without their offsets
      */
-    public record Port(List<String> path, Address address, boolean udp, boolean shared) {}
+    public record Port(String path, Address address, boolean udp, boolean shared) {}
 
     /**
      * @param plural its path in the API
@@ -98,9 +97,7 @@ public abstract class ResourceKind<S, T> {
     /** Parses a declaration that may be invalid. */
     protected final Draft<S> draft(Declaration declaration) {
         // The parser would look for variables in a secret, and could quote it in an error.
-        Map<String, Object> others = new LinkedHashMap<>(declaration.settings());
-        others.keySet().removeAll(secretKeys());
-        return ConfigFile.draftUntrusted(YamlTree.write(others), fields -> read(fields, declaration));
+        return ConfigFile.draft(declaration.settings().without(secretKeys()), fields -> read(fields, declaration));
     }
 
     /** Returns the JSON schema of a spec. */
@@ -217,28 +214,31 @@ public abstract class ResourceKind<S, T> {
         return (isSingle() ? plural + " of" : noun) + " \"" + name + "\"";
     }
 
-    /** Returns the keys of a spec that the API returns, in the form of {@link YamlTree#content}. */
-    public final Map<String, Object> keys(S spec) {
-        Map<String, Object> keys = YamlTree.contentOf(Specs.tree(spec));
-        keys.keySet().removeAll(creationKeys());
-        keys.keySet().removeAll(secretKeys());
-        return keys;
+    /** Returns the keys of a spec that the API returns, in the form of {@link Tree#json}. */
+    public final ObjectNode keys(S spec) {
+        return Tree.of(Specs.tree(spec))
+                .without(creationKeys())
+                .without(secretKeys())
+                .object();
     }
 
     /** Returns the problems of the immutable keys that differ, by key. */
     public final Map<String, String> conflicts(S current, S wanted) {
-        Map<String, Object> next = keys(wanted);
+        ObjectNode next = keys(wanted);
         Map<String, String> conflicts = new LinkedHashMap<>();
-        keys(current).forEach((key, value) -> {
+        keys(current).forEachEntry((key, value) -> {
             if (immutableKeys().contains(key) && !value.equals(next.get(key))) {
-                conflicts.put(key, "is " + value + " in the cluster, and cannot be changed");
+                conflicts.put(
+                        key,
+                        "is " + (value.isTextual() ? value.asText() : value)
+                                + " in the cluster, and cannot be changed");
             }
         });
         return conflicts;
     }
 
     public final Item<T> item(String name, S spec, @Nullable T observed) {
-        JsonNode keys = Json.tree(keys(spec));
+        JsonNode keys = keys(spec);
         return new Item<>(name, keys, observed, Specs.version(keys));
     }
 }

@@ -1,12 +1,14 @@
 package meridian.component.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import meridian.server.Json;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -81,19 +83,17 @@ final class SpecOptions {
      *
      * @param text returns the text of an argument, which may stand for standard input
      */
-    void addTo(Map<String, Object> spec, UnaryOperator<String> text) {
+    void addTo(ObjectNode spec, UnaryOperator<String> text) {
         byKey.forEach((key, argument) -> {
             switch (argument.<Object>getValue()) {
                 case null -> {}
                 case Map<?, ?> entries -> {
-                    Map<Object, Object> merged =
-                            new LinkedHashMap<>(spec.get(key) instanceof Map<?, ?> old ? old : Map.of());
-                    merged.putAll(entries);
-                    merged.values().removeIf(""::equals);
-                    spec.put(key, merged);
+                    ObjectNode merged = spec.get(key) instanceof ObjectNode old ? old : spec.putObject(key);
+                    entries.forEach((name, value) -> merged.put(name.toString(), value.toString()));
+                    merged.removeIf(value -> value.isTextual() && value.asText().isEmpty());
                 }
                 case String value when argument.isPositional() -> spec.put(key, text.apply(value));
-                case Object value -> spec.put(key, value);
+                case Object value -> spec.set(key, Json.tree(value));
             }
         });
     }

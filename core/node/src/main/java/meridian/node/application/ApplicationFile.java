@@ -1,10 +1,8 @@
 package meridian.node.application;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,8 +24,8 @@ import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
-import meridian.server.config.YamlTree;
-import org.jspecify.annotations.Nullable;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** Splits an application file into the declarations of its resources. */
 public final class ApplicationFile {
@@ -40,10 +38,10 @@ public final class ApplicationFile {
                     Stream.of(Declaration.HOME, Declaration.SURVIVE, "regions"), ResidencyKeys.ALL.stream())
             .collect(Collectors.toUnmodifiableSet());
 
-    private final Map<String, Object> content;
+    private final Tree content;
     private final List<Site> sites;
     private final boolean singleNode;
-    private final FileProblems problems;
+    private final FileProblems problems = new FileProblems();
     private final String name;
     private final VoterPlacement placement;
     private final boolean hasValidName;
@@ -79,17 +77,14 @@ public final class ApplicationFile {
             Inventory inventory,
             boolean singleNode) {
         List<ResourceKind<?, ?>> kinds = kindsAndRole(components);
-        this.problems = new FileProblems(yaml);
-        YamlTree tree = problems.file();
-        this.content = tree.content();
+        this.content = YamlText.parseUntrusted(yaml, problems::add);
         this.sites = sites;
         this.singleNode = singleNode;
-        Map<String, Object> top = tree.content();
-        kinds.forEach(kind -> kind.sections().forEach(top::remove));
-        String excerpt = YamlTree.write(top);
-        Draft<Header> given = ConfigFile.draftUntrusted(excerpt, fields -> Header.read(fields, kinds));
-        problems.attempt(List.of(), excerpt, given::orThrow);
-        this.name = String.valueOf(top.get("name"));
+        Tree top = content.without(
+                kinds.stream().flatMap(kind -> kind.sections().stream()).toList());
+        Draft<Header> given = ConfigFile.draft(top, fields -> Header.read(fields, kinds));
+        given.problems().forEach(problems::add);
+        this.name = top.get("name").text();
         Optional<Application> current = inventory.find(name);
         Residency residency = given.isValid(ResidencyKeys.REGIONS) ? given.value().residency : Residency.ANYWHERE;
         String home =
@@ -106,13 +101,12 @@ public final class ApplicationFile {
                                                         ? Survival.defaultFor(sites, residency)
                                                         : bestSurvival(home, sites)))
                         .within(residency);
-        if (top.containsKey(ResidencyKeys.REGIONS)
-                && Objects.requireNonNullElse(top.get(ResidencyKeys.REGIONS), List.of())
-                        .equals(List.of())) {
-            problems.add(List.of(ResidencyKeys.REGIONS), "name at least one region, or write anywhere");
+        if (top.has(ResidencyKeys.REGIONS)
+                && top.get(ResidencyKeys.REGIONS).elements().isEmpty()) {
+            problems.add(top.get(ResidencyKeys.REGIONS), "name at least one region, or write anywhere");
         }
         Optional<String> lack = placement.lack(sites);
-        lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
+        lack.ifPresent(problem -> problems.add(top.get(Declaration.keyAtFault(placement, sites)), problem));
         this.hasValidName = given.isValid("name");
         this.hasValidPlacement = lack.isEmpty()
                 && given.isValid(Declaration.HOME)
@@ -122,7 +116,7 @@ public final class ApplicationFile {
             inventory
                     .sharingPrefixWith(name)
                     .ifPresent(other -> problems.add(
-                            List.of("name"),
+                            top.get("name"),
                             "an application owns the names that begin with its own and a dash, so this one would overlap with \""
                                     + other + "\""));
         }
@@ -169,12 +163,18 @@ public final class ApplicationFile {
         return schema;
     }
 
-    static List<String> path(ResourceKind<?, ?> kind, String name) {
+    /** Returns the node of a resource, even if the file does not have it. */
+    Tree nodeOf(ResourceKind<?, ?> kind, String name) {
         return switch (kind.content()) {
-            case RELEASE -> List.of();
-            case SINGLE -> List.of(kind.section());
-            case DATA, STATELESS -> List.of(kind.section(), name);
+            case RELEASE -> content;
+            case SINGLE -> content.get(kind.section());
+            case DATA, STATELESS -> content.get(kind.section()).get(name);
         };
+    }
+
+    /** Returns the node of a key at the top of the file. */
+    Tree nodeOf(String key) {
+        return content.get(key);
     }
 
     String name() {
@@ -187,7 +187,7 @@ public final class ApplicationFile {
 
     /** Returns whether the application has the key {@code residency}, and it is not ignored. */
     boolean statesResidency() {
-        return !singleNode && content.get(ResidencyKeys.REGIONS) != null;
+        return !singleNode && !content.get(ResidencyKeys.REGIONS).isNothing();
     }
 
     FileProblems problems() {
@@ -212,48 +212,42 @@ public final class ApplicationFile {
         if (kind.content() == ResourceKind.Content.RELEASE) {
             return List.of(new Declaration(name, sections(kind), placement, sites, false));
         }
-        Object value = content.get(kind.section());
+        Tree section = content.get(kind.section());
         if (kind.isSingle()) {
-            return value == null && !(kind instanceof AccountKind) ? List.of() : List.of(declare(kind, name, value));
+            boolean isDeclared = !section.isNothing() || kind instanceof AccountKind;
+            return isDeclared ? List.of(declare(name, section)) : List.of();
         }
-        return group(List.of(kind.section()), value).entrySet().stream()
-                .map(each -> declare(kind, each.getKey(), each.getValue()))
-                .toList();
+        requireGroup(section);
+        List<Declaration> all = new ArrayList<>();
+        section.entries().forEach((key, settings) -> {
+            if (settings.has("name")) {
+                problems.add(settings.get("name"), "its key is its name: remove the key name");
+            }
+            all.add(declare(key, settings.isGroup() ? settings.without(Set.of("name")) : settings));
+        });
+        return all;
     }
 
-    private Map<String, Object> sections(ResourceKind<?, ?> kind) {
-        Map<String, Object> sections = new LinkedHashMap<>(content);
-        sections.keySet().retainAll(kind.sections());
+    private Tree sections(ResourceKind<?, ?> kind) {
+        Tree sections = content.only(kind.sections());
         if (singleNode) {
-            sections.forEach((section, all) -> group(List.of(section), all)
-                    .values()
-                    .forEach(each -> {
-                        if (each instanceof Map<?, ?> settings) {
-                            settings.keySet().removeAll(PLACEMENT_KEYS);
-                        }
-                    }));
+            for (Tree section : sections.entries().values()) {
+                if (section.isGroup()) {
+                    sections = sections.with(section.map(each -> each.isGroup() ? each.without(PLACEMENT_KEYS) : each));
+                }
+            }
         }
         return sections;
     }
 
-    private Declaration declare(ResourceKind<?, ?> kind, String name, @Nullable Object value) {
-        Map<String, Object> settings = group(path(kind, name), value);
-        if (!kind.isSingle() && settings.keySet().remove("name")) {
-            problems.add(YamlTree.append(path(kind, name), "name"), "its key is its name: remove the key name");
-        }
-        if (singleNode) {
-            settings.keySet().removeAll(PLACEMENT_KEYS);
-        }
-        return new Declaration(name, settings, placement, sites, false);
+    private Declaration declare(String name, Tree settings) {
+        requireGroup(settings);
+        return new Declaration(name, settings.without(singleNode ? PLACEMENT_KEYS : Set.of()), placement, sites, false);
     }
 
-    private Map<String, Object> group(List<String> path, @Nullable Object value) {
-        Map<String, Object> group = new LinkedHashMap<>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((key, inner) -> group.put(key.toString(), inner));
-        } else if (value != null) {
-            problems.add(path, "expected a group of keys");
+    private void requireGroup(Tree node) {
+        if (!node.isGroup() && !node.isNothing()) {
+            problems.add(node, "expected a group of keys");
         }
-        return group;
     }
 }

@@ -1,5 +1,6 @@
 package meridian.node.application;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 
 /** Compares an application file with the cluster, and changes nothing. */
 final class ApplyPlan {
@@ -65,15 +66,17 @@ final class ApplyPlan {
         sections.forEach((kind, all) -> {
             // Asking for the resources of other sections would start their components.
             if (!all.isEmpty() || !undeclared(kind).isEmpty()) {
-                node.api()
-                        .find(kind)
-                        .or(() -> Optional.of(node.api().handlerOf(role)).filter(_ -> kind instanceof AccountKind))
-                        .ifPresentOrElse(
-                                handler -> compare(handler, all),
-                                () -> file.problems()
-                                        .add(
-                                                List.of(kind.section()),
-                                                node.locality().id() + " does not run the component for this"));
+                Optional<ResourceHandler<?, ?>> handler = kind instanceof AccountKind
+                        ? Optional.of(node.api().handlerOf(role))
+                        : node.api().find(kind);
+                if (handler.isPresent()) {
+                    compare(handler.get(), all);
+                } else {
+                    file.problems()
+                            .add(
+                                    file.nodeOf(kind.section()),
+                                    node.locality().id() + " does not run the component for this");
+                }
             }
         });
         // Last, because a component that the comparison has started may have created a space.
@@ -121,10 +124,10 @@ final class ApplyPlan {
                         handler, name, resource.find(name), Optional.empty(), true, Residency.ANYWHERE)));
         for (Declaration each : declarations) {
             file.problems().throwIfTooMany();
-            List<String> path = ApplicationFile.path(kind, each.name());
+            Tree settings = each.settings();
             Optional<String> nameProblem = kind.nameProblem(each.name());
-            nameProblem.ifPresent(problem -> file.problems().add(path, problem));
-            Optional<S> parsed = file.problems().attempt(path, each.yaml(), () -> kind.parse(each));
+            nameProblem.ifPresent(problem -> file.problems().add(settings, problem));
+            Optional<S> parsed = file.problems().attempt(settings, () -> kind.parse(each));
             if (file.hasValidName()) {
                 Optional<S> current = nameProblem.isEmpty() ? resource.find(each.name()) : Optional.empty();
                 ResourceChange<S> change = new ResourceChange<>(
@@ -137,12 +140,12 @@ final class ApplyPlan {
                         residency.of(handler, each));
                 Optional<String> denial = change.denial(request.user());
                 if (denial.isPresent()) {
-                    file.problems().add(path, denial.get());
+                    file.problems().add(settings, denial.get());
                     continue;
                 }
-                checkClaims(path, each, change);
+                checkClaims(each, change);
                 if (nameProblem.isEmpty() && file.hasValidPlacement()) {
-                    checkSettings(path, each, change);
+                    checkSettings(each, change);
                 }
                 declared.add(change);
             }
@@ -150,18 +153,19 @@ final class ApplyPlan {
     }
 
     /** Checks its name and ports against other resources, even if its settings are invalid. */
-    private void checkClaims(List<String> path, Declaration declaration, ResourceChange<?> change) {
+    private void checkClaims(Declaration declaration, ResourceChange<?> change) {
+        Tree settings = declaration.settings();
         Stream.concat(Stream.of(change.id()), change.kind().parts(change.name()).stream())
                 .flatMap(id -> inventory.otherOwner(application.name(), id).stream())
                 .findFirst()
-                .ifPresent(owner -> file.problems().add(path, "belongs to application \"" + owner + "\""));
+                .ifPresent(owner -> file.problems().add(settings, "belongs to application \"" + owner + "\""));
         Optional.ofNullable(wholeByPart.get(change.id()))
-                .ifPresent(whole -> file.problems().add(path, "is a part of " + whole));
-        List<ResourceKind.Port> open = change.kind().ports(declaration.with(change.currentKeys()));
+                .ifPresent(whole -> file.problems().add(settings, "is a part of " + whole));
+        List<ResourceKind.Port> open = change.kind().ports(declaration.with(Tree.of(change.currentKeys())));
         for (ResourceKind.Port port : change.kind().ports(declaration)) {
-            List<String> key =
-                    Stream.concat(path.stream(), port.path().stream()).toList();
-            ports.add(key, port, open).ifPresent(problem -> file.problems().add(key, problem));
+            Tree key = settings.find(port.path());
+            ports.add(key.path(), port, open)
+                    .ifPresent(problem -> file.problems().add(key, problem));
         }
         if (change.current().isEmpty()) {
             created.computeIfAbsent(change.handler().resource(), _ -> new ArrayList<>())
@@ -170,17 +174,18 @@ final class ApplyPlan {
     }
 
     /** Rejected values are replaced by the current ones or the defaults, so that the others can be checked. */
-    private <S> void checkSettings(List<String> path, Declaration declaration, ResourceChange<S> change) {
-        Map<String, Object> settings = new LinkedHashMap<>(declaration.settings());
-        declaration.settings().forEach((key, value) -> {
-            if (!(value instanceof Map) && file.problems().isRejected(YamlTree.append(path, key))) {
-                settings.compute(key, (_, _) -> change.currentKeys().get(key));
+    private <S> void checkSettings(Declaration declaration, ResourceChange<S> change) {
+        Tree valid = declaration.settings();
+        for (Tree value : declaration.settings().entries().values()) {
+            if (!value.isGroup() && file.problems().isRejected(value)) {
+                JsonNode current = change.currentKeys().get(value.key());
+                valid = current == null ? valid.without(Set.of(value.key())) : valid.with(value.key(), current);
             }
-        });
-        Declaration valid = declaration.with(settings);
-        change.wanted()
-                .or(() -> tryParse(change, valid))
-                .ifPresent(wanted -> file.problems().attempt(path, valid.yaml(), () -> check(path, change, wanted)));
+        }
+        Optional<S> wanted = change.wanted().isPresent() ? change.wanted() : tryParse(change, declaration.with(valid));
+        if (wanted.isPresent()) {
+            file.problems().attempt(declaration.settings(), () -> check(declaration.settings(), change, wanted.get()));
+        }
     }
 
     private static <S> Optional<S> tryParse(ResourceChange<S> change, Declaration declaration) {
@@ -193,12 +198,12 @@ final class ApplyPlan {
         }
     }
 
-    private <S> S check(List<String> path, ResourceChange<S> difference, S wanted) {
+    private <S> S check(Tree settings, ResourceChange<S> difference, S wanted) {
         Change<S> change = difference.to(wanted, application);
         difference
                 .handler()
                 .conflicts(request, change)
-                .forEach((key, problem) -> file.problems().add(YamlTree.append(path, key), problem));
+                .forEach((key, problem) -> file.problems().add(settings.get(key), problem));
         if (difference.handler().isNeeded(change)) {
             difference.handler().resource().check(request, change);
         }
@@ -210,7 +215,6 @@ final class ApplyPlan {
         resource.quota()
                 .ifPresent(quota -> names.stream()
                         .skip(Math.max(0, quota.max() - quota.used()))
-                        .forEach(name ->
-                                file.problems().add(ApplicationFile.path(resource.kind(), name), quota.exceeded())));
+                        .forEach(name -> file.problems().add(file.nodeOf(resource.kind(), name), quota.exceeded())));
     }
 }

@@ -26,14 +26,14 @@ final class DeclaredPorts {
      * @param path of its key
      * @param open the ports that the resource has already
      */
-    Optional<String> add(List<String> path, Port port, List<Port> open) {
+    Optional<String> add(String path, Port port, List<Port> open) {
         List<Socket> own = open.stream().flatMap(this::sockets).toList();
         List<Socket> wanted = sockets(port).toList();
         Optional<String> found = wanted.stream()
                 .flatMap(socket -> problem(socket, own).map(text -> describe(socket, port) + " " + text).stream())
                 .findFirst();
         if (found.isEmpty()) {
-            wanted.forEach(socket -> keys.put(socket, String.join(".", path)));
+            wanted.forEach(socket -> keys.put(socket, path));
         }
         return found;
     }

@@ -2,7 +2,7 @@ package meridian.node.application;
 
 import static meridian.server.Refusal.Code.NOT_FOUND;
 
-import java.util.LinkedHashMap;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,19 +18,21 @@ import meridian.component.api.Resource;
 import meridian.component.api.ResourceHandler;
 import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
+import meridian.server.Json;
 import meridian.server.Refusal;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 
 /** Writes an application's file from its resources as they are in the cluster. */
 record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wanted) {
     String text() {
         String name = wanted.name();
         Application application = inventory.find(name).orElseGet(this::newApplication);
-        Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
-        file.put(Declaration.HOME, application.home());
-        file.put(Declaration.SURVIVE, application.survive());
-        Map<String, Object> residency = ResidencyKeys.write(node.residencies().of(ResidencyTable.APPLICATIONS + name));
-        file.putAll(residency);
+        ObjectNode file = Json.object().put("name", name);
+        ObjectNode inherited =
+                Json.object().put(Declaration.HOME, application.home()).put(Declaration.SURVIVE, application.survive());
+        ObjectNode residency = ResidencyKeys.write(node.residencies().of(ResidencyTable.APPLICATIONS + name));
+        inherited.setAll(residency);
+        file.setAll(inherited);
         List<String> implied = AccountKind.defaults(node.report().components(), name);
         List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
         Set<String> parts = kinds.stream()
@@ -40,18 +42,18 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                         handler.resource().names().stream().flatMap(each -> handler.kind().parts(each).stream()))
                 .collect(Collectors.toSet());
         for (ResourceKind<?, ?> kind : kinds) {
-            Map<String, Map<String, Object>> resources =
+            Map<String, ObjectNode> resources =
                     node.api().find(kind).map(handler -> read(handler, parts)).orElse(Map.of());
             resources.forEach((resource, keys) -> {
-                keys.remove(Declaration.HOME, application.home());
-                keys.remove(Declaration.SURVIVE, application.survive());
-                residency.forEach(keys::remove);
+                keys.properties().removeIf(key -> key.getValue().equals(inherited.get(key.getKey())));
                 implied.addAll(kind.grants(resource));
             });
             if (kind.content() == ResourceKind.Content.RELEASE) {
-                resources.values().forEach(file::putAll);
+                resources.values().forEach(file::setAll);
             } else if (!resources.isEmpty()) {
-                file.put(kind.section(), kind.isSingle() ? resources.get(name) : resources);
+                file.set(
+                        kind.section(),
+                        kind.isSingle() ? resources.get(name) : Json.object().setAll(resources));
             }
         }
         AccountKind role = new AccountKind(node.report().components(), implied);
@@ -61,8 +63,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                         .filter(grant -> !implied.contains(grant))
                         .toList())
                 .filter(grants -> !grants.isEmpty())
-                .ifPresent(grants -> file.put(role.section(), Map.of("grants", grants)));
-        return YamlTree.write(file);
+                .ifPresent(grants -> file.putObject(role.section()).set("grants", Json.tree(grants)));
+        return YamlText.write(file);
     }
 
     private Application newApplication() {
@@ -80,7 +82,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 wanted.name(), home, ApplicationFile.bestSurvival(home, sites).word(), Set.of());
     }
 
-    private <S> Map<String, Map<String, Object>> read(ResourceHandler<S, ?> handler, Set<String> parts) {
+    private <S> Map<String, ObjectNode> read(ResourceHandler<S, ?> handler, Set<String> parts) {
         Resource<S, ?> resource = handler.resource();
         ResourceKind<S, ?> kind = resource.kind();
         Stream<String> names = wanted.all()
@@ -91,7 +93,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                                         .otherOwner(wanted.name(), kind.id(name))
                                         .isEmpty())
                 : ApplyPlan.namesOf(kind, inventory.resourcesOf(wanted.name()));
-        Map<String, Map<String, Object>> found = new TreeMap<>();
+        Map<String, ObjectNode> found = new TreeMap<>();
         names.filter(name -> !kind.isSingle() || name.equals(wanted.name()))
                 .forEach(name -> resource.find(name)
                         .ifPresent(spec -> found.put(name, handler.keys(spec, handler.residencyOf(name)))));

@@ -11,26 +11,19 @@ import meridian.server.Refusal;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
 
-/** Collects the problems of an application file, with their lines. */
+/** Collects the problems of an application file. */
 final class FileProblems {
-
-    private final YamlTree file;
     private final List<Problem> problems = new ArrayList<>();
+    private final Set<String> rejected = new HashSet<>();
 
-    private final Set<List<String>> rejected = new HashSet<>();
-
-    FileProblems(String yaml) {
-        this.file = new YamlTree(yaml, problems::add);
+    void add(Problem problem) {
+        problems.add(problem);
     }
 
-    YamlTree file() {
-        return file;
-    }
-
-    void add(List<String> path, String message) {
-        problems.add(Problem.at(file.lineOf(path), String.join(".", path), message));
+    void add(Tree node, String message) {
+        add(node.problem(message));
     }
 
     /** Checking a resource is costly, and a file has room for thousands. */
@@ -45,36 +38,25 @@ final class FileProblems {
     /**
      * Returns nothing if the work fails.
      *
-     * @param excerpt the part of the file at this path, to which the lines in the work's errors refer
+     * @param part of the file that the work reads
      */
-    <T> Optional<T> attempt(List<String> path, String excerpt, Supplier<T> work) {
+    <T> Optional<T> attempt(Tree part, Supplier<T> work) {
         try {
             return Optional.of(work.get());
         } catch (InvalidConfigException e) {
-            YamlTree tree = new YamlTree(excerpt);
-            long lines = excerpt.lines().count();
             for (Problem problem : e.problems()) {
-                List<String> inFile = new ArrayList<>(path);
-                if (problem.line() == 0) {
-                    inFile.add(problem.path());
-                } else if (problem.line() <= lines) {
-                    inFile.addAll(tree.pathAt(problem.line()));
-                }
-                rejected.add(inFile);
-                problems.add(new Problem(
-                        file.lineOf(inFile),
-                        String.join(".", inFile),
-                        Problem.at(0, String.join(".", path), problem.text()).text()));
+                add(part.inWhole(problem));
+                rejected.add(problems.getLast().path());
             }
         } catch (IllegalArgumentException | Refusal e) {
-            String.valueOf(e.getMessage()).lines().forEach(message -> add(path, message));
+            String.valueOf(e.getMessage()).lines().forEach(message -> add(part, message));
         }
         return Optional.empty();
     }
 
     /** Whether an {@link #attempt} has found a problem at this key. */
-    boolean isRejected(List<String> path) {
-        return rejected.contains(path);
+    boolean isRejected(Tree node) {
+        return rejected.contains(node.path());
     }
 
     void throwIfAny() {

@@ -1,7 +1,6 @@
 package meridian.node.application;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +13,7 @@ import meridian.component.api.Denials;
 import meridian.component.api.Request;
 import meridian.component.api.ResidencyKeys;
 import meridian.component.api.ResourceHandler;
+import meridian.server.config.Tree;
 
 /** Checks the residencies of an application file against each other and against the cluster, and stores that of the application. */
 final class ResidencyPlan {
@@ -65,41 +65,44 @@ final class ResidencyPlan {
             return Residency.ANYWHERE;
         }
         Residency wanted = declaration.residency().value();
-        Optional.of("its residency must be within that of the application: "
-                        + file.residency().describe())
-                .filter(_ -> !wanted.isWithin(file.residency()))
-                .or(() -> ResidencyKeys.implicitRemoval(
-                        handler.residencyOf(declaration.name()),
-                        wanted,
-                        current.restricts() || declaration.settings().get(ResidencyKeys.REGIONS) != null))
-                .ifPresent(problem ->
-                        file.problems().add(ApplicationFile.path(handler.kind(), declaration.name()), problem));
+        if (wanted.isWithin(file.residency())) {
+            boolean isWritten = current.restricts()
+                    || !declaration.settings().get(ResidencyKeys.REGIONS).isNothing();
+            ResidencyKeys.implicitRemoval(handler.residencyOf(declaration.name()), wanted, isWritten)
+                    .ifPresent(problem -> file.problems().add(declaration.settings(), problem));
+        } else {
+            file.problems()
+                    .add(
+                            declaration.settings(),
+                            "its residency must be within that of the application: "
+                                    + file.residency().describe());
+        }
         return wanted;
     }
 
     /** Records the problems of the application's own residency, and the flows that would violate any. */
     void check(Request request, List<ResourceChange<?>> declared, List<ResourceChange<?>> removed) {
-        List<String> path = List.of(file.statesResidency() ? ResidencyKeys.REGIONS : "name");
+        Tree key = file.nodeOf(file.statesResidency() ? ResidencyKeys.REGIONS : "name");
         ResidencyKeys.implicitRemoval(current, file.residency(), file.statesResidency())
                 .or(() -> ResidencyKeys.unknownRegion(file.residency(), current, Declaration.sites(node.cluster())))
                 .or(() -> Denials.ofRoot(request.user()).filter(_ -> isNeeded()))
-                .ifPresent(problem -> file.problems().add(path, problem));
+                .ifPresent(problem -> file.problems().add(key, problem));
         removed.stream()
                 .filter(change -> isNeeded()
                         && change.deletesData()
                         && !change.handler().residencyOf(change.name()).isWithin(file.residency()))
                 .forEach(change -> file.problems()
-                        .add(path, change.label() + " would not get it: delete that first, or declare it again"));
+                        .add(key, change.label() + " would not get it: delete that first, or declare it again"));
         ResidencyTable next = tableWith(declared);
         for (ResourceChange<?> change : declared) {
-            report(change.flows(next), next, ApplicationFile.path(change.kind(), change.name()));
+            report(change.flows(next), next, file.nodeOf(change.kind(), change.name()));
         }
         // A pipeline that has left the file keeps running, unless its data is deleted.
         Set<String> replaced = Stream.concat(
                         declared.stream(), removed.stream().filter(change -> !change.deletesData()))
                 .map(ResourceChange::id)
                 .collect(Collectors.toSet());
-        report(node.api().flowsAffectedBy(next).filter(flow -> !replaced.contains(flow.by())), next, path);
+        report(node.api().flowsAffectedBy(next).filter(flow -> !replaced.contains(flow.by())), next, key);
     }
 
     private ResidencyTable tableWith(List<ResourceChange<?>> declared) {
@@ -112,9 +115,9 @@ final class ResidencyPlan {
         return next;
     }
 
-    private void report(Stream<DataFlow> flows, ResidencyTable table, List<String> path) {
+    private void report(Stream<DataFlow> flows, ResidencyTable table, Tree key) {
         flows.flatMap(flow -> flow.refusal(table).stream())
                 .distinct()
-                .forEach(reason -> file.problems().add(path, reason));
+                .forEach(reason -> file.problems().add(key, reason));
     }
 }

@@ -2,9 +2,9 @@ package meridian.node.application;
 
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +24,7 @@ import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.node.application.ApplicationApi.Difference;
 import meridian.node.application.ApplicationApi.Verb;
+import meridian.server.Json;
 import meridian.server.Refusal;
 
 /**
@@ -46,8 +47,8 @@ record ResourceChange<S>(
         return handler.kind();
     }
 
-    Map<String, Object> currentKeys() {
-        return current.map(kind()::keys).orElse(Map.of());
+    ObjectNode currentKeys() {
+        return current.map(kind()::keys).orElseGet(Json::object);
     }
 
     String id() {
@@ -106,8 +107,8 @@ record ResourceChange<S>(
     Stream<Difference> differences() {
         List<String> values = ValueDiff.compare(
                 current.map(spec -> handler.keys(spec, handler.residencyOf(name)))
-                        .orElse(Map.of()),
-                wanted.map(spec -> handler.keys(spec, residency)).orElse(Map.of()));
+                        .orElseGet(Json::object),
+                wanted.map(spec -> handler.keys(spec, residency)).orElseGet(Json::object));
         return Stream.concat(
                 Stream.of(new Difference(Verb.ADOPT, id(), label(), false, List.of()))
                         .filter(_ -> adopts()),

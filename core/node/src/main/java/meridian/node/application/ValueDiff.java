@@ -1,12 +1,11 @@
 package meridian.node.application;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import meridian.component.Formats;
-import org.jspecify.annotations.Nullable;
 
 /** Compares two groups of keys, and prints each value that differs with its path. */
 final class ValueDiff {
@@ -19,7 +18,7 @@ final class ValueDiff {
     private ValueDiff() {}
 
     /** Returns the values that are removed, after a minus, and those that are added, after a plus. */
-    static List<String> compare(Map<String, Object> old, Map<String, Object> next) {
+    static List<String> compare(JsonNode old, JsonNode next) {
         List<Line> before = new ArrayList<>();
         List<Line> after = new ArrayList<>();
         flatten("", old, before);
@@ -29,15 +28,15 @@ final class ValueDiff {
         return printed;
     }
 
-    private static void flatten(String path, @Nullable Object value, List<Line> lines) {
-        if (value instanceof Map<?, ?> group) {
-            group.forEach((key, inner) -> flatten(path.isEmpty() ? key.toString() : path + "." + key, inner, lines));
-        } else if (value instanceof List<?> list) {
-            for (int i = 0; i < list.size(); i++) {
-                flatten(list.get(i) instanceof Map ? path + "." + i : path, list.get(i), lines);
+    private static void flatten(String path, JsonNode value, List<Line> lines) {
+        if (value.isObject()) {
+            value.forEachEntry((key, inner) -> flatten(path.isEmpty() ? key : path + "." + key, inner, lines));
+        } else if (value.isArray()) {
+            for (int i = 0; i < value.size(); i++) {
+                flatten(value.get(i).isObject() ? path + "." + i : path, value.get(i), lines);
             }
-        } else if (value != null) {
-            value.toString().lines().forEach(text -> lines.add(new Line(path, text)));
+        } else if (!value.isNull()) {
+            value.asText().lines().forEach(text -> lines.add(new Line(path, text)));
         }
     }
 

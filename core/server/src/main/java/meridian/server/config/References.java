@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import meridian.base.Spelling;
 import meridian.server.config.InvalidConfigException.Problem;
 
@@ -13,15 +14,16 @@ final class References {
     private final Map<String, Set<String>> groups = new HashMap<>();
     private final List<Reference> all = new ArrayList<>();
 
-    private record Reference(int line, String where, String name, String group) {}
+    /** @param problem turns a message into a problem of the key that has the reference */
+    private record Reference(String name, String group, Function<String, Problem> problem) {}
 
     /** @param names the names that a top-level group defines */
     void define(String group, Set<String> names) {
         groups.put(group, names);
     }
 
-    void use(int line, String where, String name, String group) {
-        all.add(new Reference(line, where, name, group));
+    void use(String name, String group, Function<String, Problem> problem) {
+        all.add(new Reference(name, group, problem));
     }
 
     /** The unresolved references. A file without such a group is a fragment of another one. */
@@ -39,7 +41,6 @@ final class References {
         String meant = Spelling.closest(missing.name, known)
                 .map(each -> "did you mean " + each + "?")
                 .orElse("known are " + known);
-        return Problem.at(
-                missing.line, missing.where, "there is no " + missing.name + " in " + missing.group + ": " + meant);
+        return missing.problem.apply("there is no " + missing.name + " in " + missing.group + ": " + meant);
     }
 }

@@ -82,7 +82,7 @@ class ConfigFileTest {
                         "line 1: name: is missing; expected a name of letters, digits, dots, dashes and underscores",
                         "line 1: open: 'late' is not a duration such as 500ms, 10s, 5m or 1h",
                         "line 2: shelfs: no such key; did you mean shelves?",
-                        "line 5: doors.front: width 3 exceeds height 2: turn it",
+                        "line 4: doors.front: width 3 exceeds height 2: turn it",
                         "line 8: doors.back.width: is set twice",
                         "line 9: exit: keys belong here, not 'left'");
     }

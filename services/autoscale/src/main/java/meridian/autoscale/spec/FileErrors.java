@@ -6,22 +6,22 @@ import java.util.Set;
 import meridian.server.config.Draft;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
-import meridian.server.config.RawSettings;
+import meridian.server.config.Tree;
 
 /** Collects the errors of a file that was parsed, with their line numbers. */
 public final class FileErrors {
-    private final RawSettings values;
+    private final Tree file;
     private final Set<Problem> errors = new LinkedHashSet<>();
 
     private final Draft<?> draft;
 
-    public FileErrors(String text) {
-        this(text, new Draft<>(text, List.of()));
+    public FileErrors(Tree file) {
+        this(file, new Draft<>(file, List.of()));
     }
 
     /** Begins with the problems of the draft. Its invalid keys get no further errors. */
-    FileErrors(String text, Draft<?> draft) {
-        this.values = RawSettings.in(text);
+    FileErrors(Tree file, Draft<?> draft) {
+        this.file = file;
         this.draft = draft;
         errors.addAll(draft.problems());
     }
@@ -31,15 +31,13 @@ public final class FileErrors {
     }
 
     boolean isSet(String path) {
-        return values.get(path)
-                .filter(value -> !value.text().matches("|~|null"))
-                .isPresent();
+        return !file.find(path).isNothing();
     }
 
     /** @param path of a key, such as {@code process.command} */
     public void require(boolean condition, String path, String message) {
         if (!condition && draft.isValid(path)) {
-            errors.add(Problem.at(values.lineOf(path), path, message));
+            errors.add(Problem.at(file.find(path).line(), path, message));
         }
     }
 

@@ -13,6 +13,8 @@ import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /**
  * A target file.
@@ -40,9 +42,14 @@ public record Target(
 
     /** @throws IllegalArgumentException with a line for each error */
     public static Target parse(String text) {
-        Draft<Target> draft = ConfigFile.draftUntrusted(text, Target::read);
+        return of(YamlText.parseUntrusted(text));
+    }
+
+    /** As {@link #parse}, for a target within an application file or a request. */
+    public static Target of(Tree file) {
+        Draft<Target> draft = ConfigFile.draft(file, Target::read);
         Target target = draft.value();
-        FileErrors errors = new FileErrors(text, draft);
+        FileErrors errors = new FileErrors(file, draft);
         errors.require(
                 DRIVERS.stream().filter(errors::isSet).count() == 1,
                 "name",
@@ -60,13 +67,14 @@ public record Target(
      * @throws IllegalArgumentException with a line for each error
      */
     public static Target ofService(String name, String text, ProcessTemplate process) {
-        Draft<Policy> draft = ConfigFile.draftUntrusted(
-                text,
+        Tree file = YamlText.parseUntrusted(text);
+        Draft<Policy> draft = ConfigFile.draft(
+                file,
                 fields -> Policy.readOfService(fields, new Signal.Owner(name.split("\\.", 2)[0], process.service())));
         Workload workload = new Workload.Processes(process);
         Target target =
                 new Target(name, List.of(), workload, draft.value(), workload.interval(), TIMEOUT, SIGNAL_AGE_MAX);
-        FileErrors errors = new FileErrors(text, draft);
+        FileErrors errors = new FileErrors(file, draft);
         target.validatePolicy(errors);
 
         errors.throwIfAny();

@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import meridian.autoscale.spec.Origin;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.ServiceRoutes;
-import meridian.server.Json;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.InvalidConfigException;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** The services and the jobs of an application, by name. It is stored as JSON. */
 public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
@@ -67,13 +67,12 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
     }
 
     /** @throws IllegalArgumentException if the sections are invalid */
-    public static Programs parse(String application, Map<String, Object> sections, List<String> regions) {
-        Declared read =
-                ConfigFile.readUntrusted(YamlTree.write(sections), fields -> read(fields, application, regions));
+    public static Programs parse(String application, Tree sections, List<String> regions) {
+        Declared read = ConfigFile.read(sections, fields -> read(fields, application, regions));
         Map<String, Service> services = new LinkedHashMap<>();
         read.services.forEach((name, service) -> {
-            JsonNode policy = Json.tree(sections).path(SERVICES).path(name).path("instances");
-            Service named = service.apply(name, YamlTree.write(YamlTree.contentOf(policy)));
+            JsonNode policy = sections.get(SERVICES).get(name).get("instances").object();
+            Service named = service.apply(name, YamlText.write(policy));
             try {
                 var _ = named.min();
             } catch (InvalidConfigException e) {

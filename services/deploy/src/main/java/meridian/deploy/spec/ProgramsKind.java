@@ -20,7 +20,8 @@ import meridian.deploy.build.BuildUpload;
 import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
 import meridian.server.Json;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 
 /** The sections {@code services} and {@code jobs} of an application file. */
 public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
@@ -51,18 +52,21 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
         List<String> regions = TargetKind.regionsOfProcesses(declaration.inherited(), declaration.sites());
         Programs programs = Programs.parse(declaration.name(), declaration.settings(), regions);
         programs.processes().keySet().forEach(name -> TargetKind.requireAllowed(programs.regionsOf(name), declaration));
-        ObjectNode sections = (ObjectNode) Json.tree(declaration.settings());
-        sections.removeIf(JsonNode::isEmpty);
-        sections.forEach(section -> section.forEachEntry(
-                (name, keys) -> ((ObjectNode) keys).set("regions", Json.tree(programs.regionsOf(name)))));
-        return new EmbeddedFile(YamlTree.contentOf(sections));
+        List<String> used = declaration.settings().entries().values().stream()
+                .filter(section -> !section.entries().isEmpty())
+                .map(Tree::key)
+                .toList();
+        return new EmbeddedFile(declaration
+                .settings()
+                .only(used)
+                .map(section -> section.map(keys -> keys.with("regions", Json.tree(programs.regionsOf(keys.key()))))));
     }
 
     @Override
     public String upload(String yaml, LocalFiles files) {
         JsonNode content;
         try {
-            content = Json.tree(new YamlTree(yaml, _ -> {}).content());
+            content = YamlText.parseUntrusted(yaml, _ -> {}).json();
             var _ = ApplicationFile.NAME.parser().apply(content.path("name").asText());
         } catch (IllegalArgumentException _) {
             // The node reports the problem, with its line.
@@ -84,7 +88,7 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
                 JsonNode build = each.getValue().path("build");
                 if (build.isTextual() && !build.asText().startsWith(Program.HASH_PREFIX)) {
                     String hash = hashes.computeIfAbsent(build.asText(), upload::send);
-                    text = YamlTree.withValue(
+                    text = YamlText.withValue(
                             text, List.of(section, each.getKey(), "build"), Program.HASH_PREFIX + hash);
                 }
             }

@@ -24,7 +24,6 @@ import meridian.cluster.SystemState;
 import meridian.cluster.Table;
 import meridian.deploy.spec.Programs;
 import meridian.server.Refusal;
-import meridian.server.config.YamlTree;
 
 /** The rows of releases and runs in the system state. Reads without a transaction are from the local replica. */
 public final class DeployState {
@@ -214,7 +213,8 @@ public final class DeployState {
             boolean isImmediate = programs.services().equals(current.services());
             List<String> differences = draft.differences.size() <= DIFFERENCES_MAX
                     ? draft.differences
-                    : YamlTree.append(draft.differences.subList(0, DIFFERENCES_MAX), "…");
+                    : Stream.concat(draft.differences.stream().limit(DIFFERENCES_MAX), Stream.of("…"))
+                            .toList();
             row(application, number)
                     .put(
                             txn,

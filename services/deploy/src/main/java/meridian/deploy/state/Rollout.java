@@ -1,7 +1,7 @@
 package meridian.deploy.state;
 
 import java.util.List;
-import meridian.server.config.YamlTree;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +42,15 @@ public record Rollout(
     }
 
     public Rollout update(String region) {
-        return new Rollout(Stage.REGIONS, YamlTree.append(updated, region), skipped, failure, activity, failedProcess);
+        return new Rollout(Stage.REGIONS, append(updated, region), skipped, failure, activity, failedProcess);
     }
 
     public Rollout skip(String region) {
-        return new Rollout(stage, updated, YamlTree.append(skipped, region), failure, activity, failedProcess);
+        return new Rollout(stage, updated, append(skipped, region), failure, activity, failedProcess);
+    }
+
+    private static List<String> append(List<String> regions, String region) {
+        return Stream.concat(regions.stream(), Stream.of(region)).toList();
     }
 
     public Rollout fail(String reason) {

@@ -22,7 +22,8 @@ import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.deploy.state.Run;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -44,8 +45,7 @@ class RolloutPlanTest {
     }
 
     private static Release release(int number) {
-        Map<String, Object> sections =
-                new YamlTree("services: {web: {command: [v" + number + "], before: [migrate]}}").content();
+        Tree sections = YamlText.parse("services: {web: {command: [v" + number + "], before: [migrate]}}");
         Programs programs = Programs.parse("shop", sections, REGIONS).numbered(number, Programs.NONE, _ -> false);
         return new Release(number, 0, "", "", List.of(), "", programs, Release.State.DEPLOYING, "", null);
     }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.deploy.spec.Job;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Run;
 import meridian.deploy.state.Runs;
-import meridian.server.config.YamlTree;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 import org.junit.jupiter.api.Test;
 
 class RunPlanTest implements RunPlan.Nodes {
@@ -37,8 +37,7 @@ class RunPlanTest implements RunPlan.Nodes {
     }
 
     private void at(long... seconds) {
-        Map<String, Object> sections =
-                new YamlTree("jobs: {sum: {command: [a], schedule: '@every 1m', " + keys + "}}").content();
+        Tree sections = YamlText.parse("jobs: {sum: {command: [a], schedule: '@every 1m', " + keys + "}}");
         Job job = Programs.parse("shop", sections, List.of("eu")).jobs().get("sum");
         for (long each : seconds) {
             runs = new RunPlan(Optional.ofNullable(job), 1, each * 1000, Duration.ofSeconds(15), this).next(runs);

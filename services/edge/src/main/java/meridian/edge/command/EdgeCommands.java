@@ -6,7 +6,7 @@ import meridian.command.CommandEntry;
 import meridian.command.Text;
 import meridian.component.api.ResourceCommands;
 import meridian.edge.RoutesKind;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 
 /** All gateway commands, by name. */
 public final class EdgeCommands {
@@ -28,7 +28,7 @@ public final class EdgeCommands {
                         () -> new ResourceCommands<>(RoutesKind.KIND, "edge routes", "shop")
                                 .table("NAME", item -> List.of(item.name()))
                                 .details((item, screen) -> screen.print(
-                                        Text.printableLines(YamlTree.writeTyped(Objects.requireNonNull(item.spec())))))
+                                        Text.printableLines(YamlText.writeTyped(Objects.requireNonNull(item.spec())))))
                                 .examples("create", "-f routes.yaml")
                                 .with()),
                 CommandEntry.of("top", () -> new EdgeTopCommand()),

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import meridian.command.ApiCommand;
 import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
@@ -19,7 +18,7 @@ import meridian.flow.ConnectionKind;
 import meridian.flow.FlowApi;
 import meridian.flow.PipelineKind;
 import meridian.pipeline.PipelineFile;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,8 +59,8 @@ public final class FlowCommands {
     private static List<CommandEntry> connections() {
         return new ResourceCommands<>(ConnectionKind.KIND, "flow connection", "shop")
                 .spelling("url", "URL")
-                .prompting((spec, _) -> !String.valueOf(spec.get("url")).startsWith("http")
-                        || !spec.getOrDefault("header", "").equals(""))
+                .prompting((spec, _) -> !spec.path("url").asText().startsWith("http")
+                        || !spec.path("header").asText("").isEmpty())
                 .help("The secret is read from " + PasswordSource.NEW + " or a prompt.")
                 .examples("create", "postgres://flow@db/shop", "https://crm.example/api --header X-Api-Key")
                 .examples("set", "postgres://flow@db2/shop")
@@ -153,9 +152,8 @@ public final class FlowCommands {
                         "A pipeline survives what its sources, sinks and checkpoints survive: remove --survive.");
             }
             try {
-                return Optional.ofNullable(placement.home())
-                        .map(home -> YamlTree.withKey(text, Declaration.HOME, home))
-                        .orElse(text);
+                String home = placement.home();
+                return home == null ? text : YamlText.withKey(text, Declaration.HOME, home);
             } catch (IllegalArgumentException e) {
                 throw new Failure(String.valueOf(e.getMessage()), e);
             }

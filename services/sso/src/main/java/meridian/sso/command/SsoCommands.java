@@ -8,7 +8,7 @@ import meridian.command.CommandEntry;
 import meridian.command.Text;
 import meridian.component.api.ResourceCommands;
 import meridian.server.Json;
-import meridian.server.config.YamlTree;
+import meridian.server.config.YamlText;
 import meridian.sso.ProviderKind;
 import meridian.sso.SsoApi;
 
@@ -44,8 +44,8 @@ public final class SsoCommands {
                                 item.setting("client-id"),
                                 item.setting("audience"),
                                 Text.oneLine(item.observed().problem())))
-                .details((item, screen) -> screen.print(
-                        YamlTree.write(YamlTree.contentOf(Json.tree(item))).strip()))
+                .details((item, screen) ->
+                        screen.print(YamlText.write(Json.tree(item)).strip()))
                 .with();
     }
 

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import meridian.chaos.base.Threads;
 import meridian.command.ClusterConnection;
@@ -12,6 +11,7 @@ import meridian.command.Failure;
 import meridian.component.api.ResourceClient;
 import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
+import meridian.server.Json;
 import meridian.testkit.Await;
 
 /** Two {@link SqlClient}s on each node, one of them pooled, and a reader of the standbys, in a database that is placed by default. */
@@ -77,7 +77,7 @@ final class SqlWorkload implements Workload {
                 ClusterConnection cluster = new ClusterConnection(node.channel(), Duration.ofSeconds(10));
                 ResourceClient<SqlApi.Details> databases = new ResourceClient<>(DatabaseKind.KIND, cluster);
                 if (databases.list("", 1).isEmpty()) {
-                    databases.create(DATABASE, Map.of(), false);
+                    databases.create(DATABASE, Json.object(), false);
                 }
                 return SqlApi.STATUS.send(cluster, DATABASE).state() == SqlApi.State.READY;
             } catch (Failure _) {
