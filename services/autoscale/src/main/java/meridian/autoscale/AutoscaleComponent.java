@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
-import meridian.autoscale.process.Agent;
+import meridian.autoscale.process.LocalRuntime;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
@@ -72,7 +72,7 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     /** A restored target does not start by itself: the original cluster may still scale the same workload. */
     @Override
     public List<String> stateNotRestored() {
-        return List.of(ScaleState.POOLS, ScaleState.DECISIONS, Agent.FLEETS);
+        return List.of(ScaleState.POOLS, ScaleState.DECISIONS, LocalRuntime.FLEETS);
     }
 
     @Override

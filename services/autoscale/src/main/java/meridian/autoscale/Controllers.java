@@ -148,10 +148,15 @@ final class Controllers implements AutoCloseable {
 
     private ScaleApi.Live withoutController(String target, String region) {
         if (resources.state().rows(target, region).pool.get().isEmpty()) {
+            boolean isService = resources
+                    .state()
+                    .find(target)
+                    .map(ScaleState.Entry::isService)
+                    .orElse(false);
             return ScaleApi.Live.of(
                     Condition.State.PAUSED,
                     "it was restored from a backup; start it with `meridian "
-                            + (ServiceTarget.isOne(target) ? "app restart`" : "scale resume`"));
+                            + (isService ? "app restart`" : "scale resume`"));
         }
         return liveMembers(region).findAny().isPresent()
                 ? ScaleApi.Live.of(Condition.State.PENDING, "a controller is being elected")

@@ -2,13 +2,14 @@ package meridian.autoscale;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
-import java.util.Optional;
+import java.util.List;
 import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.KubernetesDriver;
 import meridian.autoscale.driver.PipelineDriver;
+import meridian.autoscale.driver.ProcessDriver;
 import meridian.autoscale.driver.WebhookDriver;
-import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.ProcessDriver;
+import meridian.autoscale.spec.InstanceSet;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
@@ -18,21 +19,20 @@ import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
 import meridian.component.Pipelines;
 import meridian.server.Refusal;
-import org.jspecify.annotations.Nullable;
 
 /** What the controllers and operations of a node share. */
 record Resources(
         NodeContext node,
         ScaleState state,
         Endpoints endpoints,
-        Agent agent,
+        ProcessRuntime runtime,
         Rpc<String, GatewayLoad.Counters[]> gateways) {
-    static Resources of(NodeContext node, AutoscaleConfig config) {
+    static Resources of(NodeContext node, AutoscaleConfig config, ProcessRuntime runtime) {
         return new Resources(
                 node,
-                new ScaleState(node.state(), node.environment().clock()),
+                new ScaleState(node.state(), node.environment().clock(), runtime),
                 new Endpoints(config.endpoints(), node.environment().disk()),
-                new Agent(node, config.process()),
+                runtime,
                 node.cluster()
                         .rpc(
                                 Rpc.Spec.of("autoscale-gateway-load", String.class, GatewayLoad.Counters[].class),
@@ -51,8 +51,8 @@ record Resources(
     Driver driver(ScaleState.Entry entry) {
         Target target = entry.target();
         return switch (target.workload()) {
-            case Workload.Processes(ProcessTemplate spec) ->
-                processDriver(target, spec, entry.definition().service());
+            case Workload.Processes(ProcessTemplate template) ->
+                new ProcessDriver(runtime.instances(entry.group(), instancesHere(entry, template)), target.policy());
             case Workload.Kubernetes workload ->
                 new KubernetesDriver(workload, endpoints.get(workload.endpoint()), target.timeout());
             case Workload.Webhook webhook ->
@@ -61,16 +61,15 @@ record Resources(
         };
     }
 
-    private Driver processDriver(Target target, ProcessTemplate spec, @Nullable ServiceTarget service) {
-        if (service != null) {
-            for (var region : service.regions()) {
-                if (region.name().equals(self().region())) {
-                    return new ProcessDriver(
-                            node, agent, target, region.process(), Optional.ofNullable(region.canary()));
-                }
-            }
-        }
-        return new ProcessDriver(node, agent, target, spec, Optional.empty());
+    /** The regions of a service may run different processes. */
+    private InstanceSet instancesHere(ScaleState.Entry entry, ProcessTemplate template) {
+        String region = self().region();
+        ServiceTarget service = entry.definition().service();
+        List<InstanceSet> sets = service == null ? List.of() : service.regions();
+        return sets.stream()
+                .filter(each -> each.region().equals(region))
+                .findFirst()
+                .orElse(InstanceSet.of(region, template));
     }
 
     <T> T use(Class<T> type, String name) {

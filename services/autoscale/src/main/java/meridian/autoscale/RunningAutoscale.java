@@ -8,6 +8,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import meridian.autoscale.driver.Condition;
+import meridian.autoscale.process.LocalRuntime;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
@@ -22,13 +24,17 @@ import meridian.server.Tasks;
 
 /** Autoscaling on one node. Its status and metrics need no login, so they name no target. */
 final class RunningAutoscale implements RunningComponent {
+    private final LocalRuntime runtime;
     private final Resources resources;
     private final Controllers controllers;
 
     record Details(int targets, int instances) {}
 
     RunningAutoscale(AutoscaleConfig config, NodeContext node) {
-        this.resources = Resources.of(node, config);
+        this.runtime = new LocalRuntime(
+                node, config.process(), target -> node.api().applicationWith(TargetKind.KIND.id(target)));
+        node.services().offer(ProcessRuntime.class, runtime);
+        this.resources = Resources.of(node, config, runtime);
         this.controllers = new Controllers(resources);
         new ScaleOperations(resources, controllers, config).register();
         node.services().offer(ServiceTargets.class, new ServiceTargets(resources, controllers, config.targetsMax()));
@@ -37,7 +43,7 @@ final class RunningAutoscale implements RunningComponent {
                 .gauge(
                         "meridian.autoscale.instances",
                         "Instances of the process driver on this node",
-                        _ -> resources.agent().instances());
+                        _ -> runtime.onThisNode().instances());
         for (Condition.State state : Condition.State.values()) {
             metrics.gauge(
                     "meridian.autoscale.targets",
@@ -52,7 +58,7 @@ final class RunningAutoscale implements RunningComponent {
     @Override
     public Optional<ComponentStatus> status() {
         List<Condition.State> states = controllers.states();
-        int instances = resources.agent().instances();
+        int instances = runtime.onThisNode().instances();
         ComponentStatus status = controllers.isInUse() || instances > 0
                 ? new ComponentStatus(
                         ComponentStatus.State.READY,
@@ -74,7 +80,7 @@ final class RunningAutoscale implements RunningComponent {
 
     @Override
     public List<String> pendingHandover(NodeId member) {
-        int left = member.equals(resources.self().node()) ? resources.agent().instances() : 0;
+        int left = member.equals(resources.self().node()) ? runtime.onThisNode().instances() : 0;
         return left == 0
                 ? List.of()
                 : List.of(Formats.count(left, "instance") + " to replace on other nodes of the region");
@@ -117,7 +123,7 @@ final class RunningAutoscale implements RunningComponent {
     @Override
     public void close() {
         controllers.close();
-        resources.agent().close();
+        runtime.close();
         resources.endpoints().close();
     }
 }

@@ -20,10 +20,10 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Policy;
-import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.Fit;
-import meridian.autoscale.process.InstanceLogs;
+import meridian.autoscale.process.ProcessConfig;
 import meridian.autoscale.spec.FileErrors;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
@@ -56,7 +56,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     private final NodeContext node;
     private final ScaleState state;
-    private final Agent agent;
+    private final ProcessRuntime runtime;
     private final Controllers controllers;
     private final int targetsMax;
     private final Rpc<Boolean, Abilities> abilities;
@@ -66,7 +66,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     ScaleOperations(Resources resources, Controllers controllers, AutoscaleConfig config) {
         this.node = resources.node();
         this.state = resources.state();
-        this.agent = resources.agent();
+        this.runtime = resources.runtime();
         this.controllers = controllers;
         this.targetsMax = config.targetsMax();
         this.abilities = node.cluster()
@@ -213,7 +213,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 "the driver cannot be changed; delete the target first");
 
         if (target.workload() instanceof Workload.Processes(ProcessTemplate process)) {
-            agent.requireNoCredentials(process);
+            runtime.requireNoCredentials(process);
             String user = process.account();
             Access access = node.access().state();
             errors.require(
@@ -258,7 +258,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                         || known.isEmpty()
                         || known.values().stream().anyMatch(Abilities::processes),
                 "process",
-                Fit.disabledIn(region));
+                ProcessConfig.disabledIn(region));
         for (Permission needed : Permissions.of(target)) {
             String endpoint = needed.name().toUtf8();
             List<String> lacking = known.entrySet().stream()
@@ -351,9 +351,9 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         node.state().update(txn -> state.delete(txn, name));
     }
 
-    private static void requireOwnFile(String name) {
+    private void requireOwnFile(String name) {
         Refusal.unless(
-                !ServiceTarget.isOne(name),
+                !state.find(name).map(ScaleState.Entry::isService).orElse(false),
                 REFUSED,
                 "Target \"" + name + "\" is a service of an application: change the application's file.");
     }
@@ -407,8 +407,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 pool.desired(),
                 live.ready(),
                 live.condition().state(),
-                agent.logs()
-                        .showCrash(target.name(), live.condition(), live.instances())
+                live.condition()
+                        .withLastLine(runtime.logs(), GroupName.parse(target.name()), live.instances())
                         .reason(),
                 pool.controller());
     }
@@ -417,8 +417,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         if (!(find(request, Action.READ, tail.name()).target().workload() instanceof Workload.Processes)) {
             throw new Refusal(REFUSED, "Only the process driver keeps logs.");
         }
-        return agent.logs()
-                .read(new InstanceLogs.Query(tail.name(), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
+        return runtime.logs()
+                .read(GroupName.parse(tail.name()), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES))
                 .toArray(String[]::new);
     }
 }

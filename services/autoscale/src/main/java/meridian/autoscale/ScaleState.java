@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import meridian.autoscale.policy.Forecast;
-import meridian.autoscale.process.Agent;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.Target;
 import meridian.base.Bytes;
 import meridian.base.Clock;
@@ -28,11 +29,12 @@ final class ScaleState {
 
     private final SystemState state;
     private final Clock clock;
+    private final ProcessRuntime runtime;
     private final Map<String, Entry> parsed = new ConcurrentHashMap<>();
 
     /**
      * @param owner who applied it; empty if access control was off, and for a service
-     * @param service null unless a release of an application has written it
+     * @param service null unless it is an application's
      */
     record Definition(
             String text,
@@ -53,14 +55,24 @@ final class ScaleState {
             return target.name();
         }
 
+        GroupName group() {
+            return GroupName.parse(name());
+        }
+
+        /** Returns whether it is the service of an application, and so has no file of its own. */
+        boolean isService() {
+            return definition.service != null;
+        }
+
         List<String> regions() {
             return definition.regions;
         }
     }
 
-    ScaleState(SystemState state, Clock clock) {
+    ScaleState(SystemState state, Clock clock, ProcessRuntime runtime) {
         this.state = state;
         this.clock = clock;
+        this.runtime = runtime;
     }
 
     JsonRow<Definition> definition(String name) {
@@ -108,7 +120,10 @@ final class ScaleState {
         definition(name).get(txn).stream()
                 .flatMap(old -> old.regions().stream())
                 .filter(region -> !kept.contains(region))
-                .forEach(region -> rows(name, region).delete(txn));
+                .forEach(region -> {
+                    rows(name, region).delete(txn);
+                    runtime.deleteInstances(txn, GroupName.parse(name), region);
+                });
     }
 
     Rows rows(String name, String region) {
@@ -163,7 +178,7 @@ final class ScaleState {
         }
 
         void delete(Table.Txn txn) {
-            Stream.of(POOLS, Agent.FLEETS).forEach(prefix -> txn.delete(Bytes.utf8(prefix + key)));
+            pool.delete(txn);
             Stream.of(DECISIONS, DEMAND).forEach(prefix -> txn.delete(KeyRange.prefix(Bytes.utf8(prefix + key + "/"))));
         }
     }

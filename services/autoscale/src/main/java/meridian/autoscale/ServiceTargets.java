@@ -10,13 +10,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Authorizer;
-import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.Capacity;
-import meridian.autoscale.process.Fit;
 import meridian.autoscale.spec.ApplicationQuota;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ProcessTemplate;
-import meridian.autoscale.spec.Target;
-import meridian.base.NodeId;
+import meridian.autoscale.spec.Workload;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
 import meridian.component.api.Denials;
@@ -25,20 +23,16 @@ import meridian.component.api.Denials;
 public final class ServiceTargets {
     private final NodeContext node;
     private final ScaleState state;
-    private final Agent agent;
+    private final ProcessRuntime runtime;
     private final Controllers controllers;
     private final int targetsMax;
 
     ServiceTargets(Resources resources, Controllers controllers, int targetsMax) {
         this.node = resources.node();
         this.state = resources.state();
-        this.agent = resources.agent();
+        this.runtime = resources.runtime();
         this.controllers = controllers;
         this.targetsMax = targetsMax;
-    }
-
-    public Agent agent() {
-        return agent;
     }
 
     private JsonRow<Long> token(String application) {
@@ -51,7 +45,7 @@ public final class ServiceTargets {
      * @param fencingToken a call with a lower one than an earlier call has no effect
      */
     public void replace(String application, long fencingToken, List<ServiceTarget> wanted) {
-        String prefix = ServiceTarget.nameOf(application, "");
+        String prefix = GroupName.allOf(application).toString();
         Set<String> removed = new HashSet<>();
         state.definition(prefix).below().keySet().forEach(service -> removed.add(prefix + service));
         wanted.forEach(each -> removed.remove(each.name()));
@@ -73,22 +67,20 @@ public final class ServiceTargets {
     /** A restored target has no pools. */
     private boolean isRunning(ServiceTarget target) {
         return state.definition(target.name()).get().equals(Optional.of(new ScaleState.Definition(target)))
-                && state.rows(target.name(), target.regions().getFirst().name())
+                && state.rows(target.name(), target.regions().getFirst().region())
                         .pool
                         .get()
                         .isPresent();
     }
 
-    /** Deletes the fencing token and the quota of an application that has no targets. */
+    /** Deletes the fencing token of an application that has no targets. */
     public void forget(String application) {
-        node.state().update(txn -> {
-            token(application).delete(txn);
-            agent.quotas().row(application).delete(txn);
-        });
+        node.state().update(token(application)::delete);
     }
 
     /** Returns what the controllers of a target have last observed, by region; nothing if it does not exist. */
-    public Map<String, CompletableFuture<ScaleApi.Live>> observe(String target) {
+    public Map<String, CompletableFuture<ScaleApi.Live>> observe(GroupName service) {
+        String target = service.toString();
         Map<String, CompletableFuture<ScaleApi.Live>> regions = new LinkedHashMap<>();
         state.find(target)
                 .ifPresent(entry -> entry.regions()
@@ -106,8 +98,7 @@ public final class ServiceTargets {
     }
 
     /**
-     * Returns why the nodes cannot run an application's targets beside all others. A region with a node that does not respond is not
-     * checked: its outage must not block releases.
+     * Returns why the nodes cannot run an application's targets beside all others.
      *
      * @param runs what the application starts besides, by region and name; each must fit by itself
      * @param quota empty if it is not known yet
@@ -118,37 +109,34 @@ public final class ServiceTargets {
             Map<String, Map<String, ProcessTemplate>> runs,
             Optional<ApplicationQuota> quota) {
         List<ScaleState.Entry> others = state.all().stream()
-                .filter(each -> !each.name().startsWith(ServiceTarget.nameOf(application, "")))
+                .filter(each -> !GroupName.allOf(application).includes(each.group()))
                 .toList();
         List<String> problems = new ArrayList<>();
         if (others.size() + wanted.size() > targetsMax && !wanted.isEmpty()) {
             problems.add("the cluster would exceed autoscale.targets-max (" + targetsMax + ")");
         }
+        List<ScaleState.Entry> own = wanted.stream()
+                .map(each -> new ScaleState.Entry(new ScaleState.Definition(each), each.target()))
+                .toList();
         Set<String> regions = new TreeSet<>(runs.keySet());
         wanted.forEach(each -> regions.addAll(each.regionNames()));
         for (String region : regions) {
-            Set<NodeId> members =
-                    node.cluster().nodes(each -> each.site().region().equals(region));
-            Map<NodeId, Capacity> capacities = agent.capacities(members);
-            if (capacities.size() == members.size()) {
-                Fit fit = new Fit(region, capacities.values());
-                others.stream()
-                        .filter(each -> each.regions().contains(region))
-                        .map(ScaleState.Entry::target)
-                        .forEach(fit::reserve);
-                List<Target> own = wanted.stream()
-                        .filter(each -> each.regionNames().contains(region))
-                        .map(ServiceTarget::target)
-                        .toList();
-                Map<String, ProcessTemplate> ownRuns = runs.getOrDefault(region, Map.of());
-                Optional<String> problem = fit.problem(own, ownRuns);
-                if (problem.isEmpty() && quota.isPresent()) {
-                    problem = Fit.ofQuota(region, capacities.values(), quota.get())
-                            .problem(own, ownRuns);
-                }
-                problem.ifPresent(problems::add);
-            }
+            ProcessRuntime.Demand demand = new ProcessRuntime.Demand(
+                    minimums(own, region), runs.getOrDefault(region, Map.of()), minimums(others, region), quota);
+            runtime.fitProblem(region, demand).ifPresent(problems::add);
         }
         return problems;
+    }
+
+    private static List<ProcessRuntime.Minimum> minimums(List<ScaleState.Entry> entries, String region) {
+        List<ProcessRuntime.Minimum> minimums = new ArrayList<>();
+        for (ScaleState.Entry entry : entries) {
+            if (entry.regions().contains(region)
+                    && entry.target().workload() instanceof Workload.Processes(ProcessTemplate template)) {
+                minimums.add(new ProcessRuntime.Minimum(
+                        entry.name(), template, entry.target().policy().min()));
+            }
+        }
+        return minimums;
     }
 }

@@ -32,10 +32,10 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
         return Content.STATELESS;
     }
 
-    /** The targets of applications' services have a dot in their names, so that no user can declare or export them. */
+    /** The target of a service has no valid name, so no user can declare or export it. */
     @Override
     public Optional<String> nameProblem(String name) {
-        return Optional.of("is not " + Target.NAME.expects()).filter(_ -> ServiceTarget.isOne(name));
+        return name.matches(Target.NAME_PATTERN) ? Optional.empty() : Optional.of("is not " + Target.NAME.expects());
     }
 
     @Override

@@ -15,8 +15,8 @@ import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
-import meridian.autoscale.process.Agent;
 import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.Hashes;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
@@ -197,7 +197,7 @@ final class Credentials {
         return node.access().state().tokens().values().stream()
                 .map(Access.Token::content)
                 .filter(token -> token.user().equals(ApplicationFile.accountOf(application))
-                        && token.title().startsWith(Agent.TOKEN_TITLE))
+                        && token.title().startsWith(ProcessRuntime.TOKEN_TITLE))
                 .map(ApiToken::id)
                 .collect(Collectors.toSet());
     }

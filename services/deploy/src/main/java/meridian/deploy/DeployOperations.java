@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import meridian.access.Permission.Action;
-import meridian.autoscale.ServiceTarget;
-import meridian.autoscale.process.InstanceLogs;
+import meridian.autoscale.spec.GroupName;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Spelling;
 import meridian.cluster.ResidencyTable;
@@ -49,7 +48,7 @@ final class DeployOperations {
 
     void register() {
         parts.node().api().serveReleases(releases);
-        parts.node().api().serve(new QuotaResource(parts.targets().agent().quotas()));
+        parts.node().api().serve(new QuotaResource(parts.runtime().quotas()));
         Endpoints api = parts.node().api().forUsersOf(Releases.PERMISSION);
         api.read(DeployApi.STATUS, (request, name) -> statuses.status(readable(request, name)));
         api.read(
@@ -215,14 +214,13 @@ final class DeployOperations {
             Set<String> known = state.namesWithLogs(application);
             Refusal.unless(known.contains(of), NOT_FOUND, Spelling.unknown("service or job", of, known));
         }
-        return parts.targets()
-                .agent()
+        return parts.runtime()
                 .logs()
-                .read(new InstanceLogs.Query(
-                        ServiceTarget.nameOf(application, of),
+                .read(
+                        new GroupName(application, of),
                         process,
                         Objects.requireNonNullElse(tail.since(), 0L),
-                        Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
+                        Objects.requireNonNullElse(tail.lines(), LOG_LINES))
                 .toArray(String[]::new);
     }
 }

@@ -2,6 +2,7 @@ package meridian.deploy;
 
 import meridian.access.Permission.Action;
 import meridian.autoscale.ServiceTargets;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.component.NodeContext;
 import meridian.component.api.Denials;
 import meridian.component.api.Releases;
@@ -18,6 +19,7 @@ import meridian.deploy.state.Deployment;
 record Parts(
         NodeContext node,
         DeployState state,
+        ProcessRuntime runtime,
         ServiceTargets targets,
         Secrets secrets,
         Credentials credentials,
@@ -28,20 +30,22 @@ record Parts(
         Scheduler scheduler) {
     static Parts of(NodeContext node, DeployConfig config) {
         DeployState state = new DeployState(node.state(), node.environment().clock());
+        ProcessRuntime runtime = node.services().use(ProcessRuntime.class);
         ServiceTargets targets = node.services().use(ServiceTargets.class);
         Instances instances = new Instances(node, targets);
         RunCommands commands = new RunCommands(node, state, new SecretValues(node)::usesObjects);
         return new Parts(
                 node,
                 state,
+                runtime,
                 targets,
                 new Secrets(node, state, config),
                 new Credentials(node),
-                new BuildStore(node, config.buildBytesMax(), targets.agent().quotas()),
+                new BuildStore(node, config.buildBytesMax(), runtime.quotas()),
                 instances,
                 new Rollouts(node, state, targets, instances, config.runLease()),
                 commands,
-                new Scheduler(node, state, commands, targets.agent(), config.runLease()));
+                new Scheduler(node, state, commands, runtime, config.runLease()));
     }
 
     Deployment deployment(String application) {

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.access.Authorizer;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
-import meridian.autoscale.process.Agent;
 import meridian.autoscale.spec.ApplicationQuota;
+import meridian.autoscale.spec.GroupName;
 import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.ReleaseProcess;
@@ -43,23 +43,25 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             }
         }
         next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
-        Agent agent = parts.targets().agent();
+        ProcessRuntime runtime = parts.runtime();
         for (ReleaseProcess process : next.processes().values()) {
-            attempt(problems, () -> agent.requireNoCredentials(process));
+            attempt(problems, () -> runtime.requireNoCredentials(process));
         }
         for (Service service : next.services().values()) {
-            attempt(problems, () -> agent.requireNoCredentials(service.process().withCommand(service.before())));
+            attempt(
+                    problems,
+                    () -> runtime.requireNoCredentials(service.process().withCommand(service.before())));
         }
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }
         Optional<ApplicationQuota> quota =
-                checksQuota ? Optional.of(agent.quotas().of(application)) : Optional.empty();
+                checksQuota ? Optional.of(runtime.quotas().of(application)) : Optional.empty();
         Map<String, Map<String, ProcessTemplate>> runs = new TreeMap<>();
         next.jobs()
                 .forEach((name, job) -> job.regions()
                         .forEach(region -> runs.computeIfAbsent(region, _ -> new TreeMap<>())
-                                .put(ServiceTarget.nameOf(application, name), job.process())));
+                                .put(new GroupName(application, name).toString(), job.process())));
         problems.addAll(parts.targets().problems(application, ReleaseChange.targets(application, next), runs, quota));
         String section = next.services().isEmpty() ? Programs.JOBS : Programs.SERVICES;
         InvalidConfigException.throwIfAny(problems.stream()

@@ -3,12 +3,10 @@ package meridian.deploy;
 import static meridian.server.Refusal.Code.BUSY;
 import static meridian.server.Refusal.Code.NOT_FOUND;
 import static meridian.server.Refusal.Code.REFUSED;
-import static meridian.server.Refusal.Code.UNAVAILABLE;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,18 +14,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import meridian.autoscale.process.Agent;
 import meridian.autoscale.spec.Origin;
-import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.base.Spelling;
-import meridian.cluster.ClusterMember;
-import meridian.cluster.Rpc;
 import meridian.component.api.Change;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.Releases;
@@ -40,7 +33,6 @@ import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.server.Refusal;
-import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the releases of applications: for {@code apply}, a rollback, a restart, or a changed secret. */
@@ -49,30 +41,19 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     private static final Duration ROLLOUT_TIMEOUT = Duration.ofDays(1);
 
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration PIN_TIMEOUT = Duration.ofMinutes(9);
-    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
+
     private static final int ATTEMPTS_MAX = 20;
 
     private final Parts parts;
     private final DeployState state;
-    private final Agent agent;
+
     private final StatusReader statuses;
-    private final Rpc<String, String> pin;
-    private final Rpc<String, Boolean> hasProcesses;
 
     ReleaseResource(Parts parts) {
         this.parts = parts;
         this.state = parts.state();
-        this.agent = parts.targets().agent();
+
         this.statuses = new StatusReader(parts);
-        this.pin =
-                parts.node().cluster().rpc(Rpc.Spec.of("deploy-pin-image", String.class, String.class), this::pinHere);
-        this.hasProcesses = parts.node()
-                .cluster()
-                .rpc(
-                        Rpc.Spec.of("deploy-has-processes", String.class, Boolean.class),
-                        application -> agent.specs().stream()
-                                .anyMatch(each -> each.application().equals(Optional.of(application))));
     }
 
     @Override
@@ -192,28 +173,9 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         }
         String reference = images.computeIfAbsent(image, _ -> {
             progress.accept("Resolving " + image + ".");
-            NodeId node = agent.capacities(parts.node().cluster().nodes(ClusterMember::isAlive)).entrySet().stream()
-                    .filter(each -> each.getValue().containers())
-                    .map(Map.Entry::getKey)
-                    .min(Comparator.comparing(
-                            each -> !each.equals(parts.node().cluster().self().node())))
-                    .orElseThrow(() -> new Refusal(REFUSED, "No node has a container runtime."));
-            try {
-                return pin.call(node, image, PIN_TIMEOUT).join();
-            } catch (CompletionException e) {
-                throw new Refusal(REFUSED, "Failed to resolve the image on " + node + ": " + Tasks.messageOf(e), e);
-            }
+            return parts.runtime().pinImage(image);
         });
         return origin.withImage(reference);
-    }
-
-    private String pinHere(String image) {
-        try {
-            return agent.containers().pin(image);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new Refusal(UNAVAILABLE, "the node is stopping", e);
-        }
     }
 
     /** Waits until no rollout is in progress, or until a later one than this release's is. */
@@ -371,12 +333,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         parts.node().state().catchUp();
         parts.rollouts().storeRoutes();
         Refusal.unless(
-                Poll.until(
-                        STOP_TIMEOUT,
-                        () -> !hasProcesses
-                                .callAll(application, RPC_TIMEOUT)
-                                .join()
-                                .containsValue(true)),
+                Poll.until(STOP_TIMEOUT, () -> !parts.runtime().hasProcesses(application)),
                 REFUSED,
                 "Its processes have not stopped.");
         parts.builds().deleteAll(application);
@@ -384,6 +341,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         parts.credentials().delete(application);
         parts.commands().deleteAll(application);
         parts.targets().forget(application);
+        parts.runtime().quotas().delete(application);
         state.delete(application);
     }
 }

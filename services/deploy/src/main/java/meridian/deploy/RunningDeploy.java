@@ -17,10 +17,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.ServiceTarget;
-import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.ReleaseInputs;
+import meridian.autoscale.spec.GroupName;
 import meridian.autoscale.spec.Origin;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.NodeId;
 import meridian.cluster.Job;
@@ -59,7 +59,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     private final DeployConfig config;
     private final Parts parts;
     private final DeployState state;
-    private final Agent agent;
+    private final ProcessRuntime runtime;
     private final ReleaseResource releases;
     private final BuildCache cache;
     private final Runner runner;
@@ -81,10 +81,10 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         this.config = config;
         this.parts = Parts.of(node, config);
         this.state = parts.state();
-        this.agent = parts.targets().agent();
+        this.runtime = parts.runtime();
         this.releases = new ReleaseResource(parts);
-        this.cache = new BuildCache(node, parts.builds(), agent.user().isPresent());
-        this.runner = new Runner(node, state, parts.commands(), agent, () -> runs.thenAccept(Job::trigger));
+        this.cache = new BuildCache(node, parts.builds(), runtime.onThisNode().hasOwnUser());
+        this.runner = new Runner(node, state, parts.commands(), runtime, () -> runs.thenAccept(Job::trigger));
         node.services().offer(ReleaseInputs.class, this);
         new DeployOperations(parts, releases).register();
 
@@ -187,12 +187,12 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         Set<String> active = applicationsWithProcesses().collect(Collectors.toSet());
         deployments.keySet().stream().filter(this::isAllowedHere).forEach(active::add);
         Set<BuildCache.Key> wanted = new HashSet<>();
-        Set<String> logs = new HashSet<>();
+        Set<GroupName> logs = new HashSet<>();
         deployments.forEach((application, deployment) -> {
             if (!isAllowedHere(application)) {
                 return;
             }
-            state.namesWithLogs(application).forEach(name -> logs.add(ServiceTarget.nameOf(application, name)));
+            state.namesWithLogs(application).forEach(name -> logs.add(new GroupName(application, name)));
             for (int number : deployment.live()) {
                 Programs programs = state.release(application, number).programs();
                 programs.processes().forEach((name, process) -> {
@@ -202,15 +202,15 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                 });
             }
         });
-        if (agent.isEnabled()) {
+        if (runtime.onThisNode().isEnabled()) {
             wanted.stream().filter(key -> state.isStarted(key.application())).forEach(cache::fetch);
         }
         cache.retain(() -> Stream.concat(
                         wanted.stream(), originsHere().flatMap(origin -> BuildCache.Key.of(origin).stream()))
                 .collect(Collectors.toSet()));
         // A release that began since the first read may have logs already.
-        agent.logs()
-                .delete(log -> ServiceTarget.isOne(log)
+        runtime.logs()
+                .delete(log -> log.application() != null
                         && !logs.contains(log)
                         && state.deployments().equals(deployments));
         withFiles = active;
@@ -231,7 +231,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     private Stream<Origin> originsHere() {
-        return agent.specs().stream()
+        return runtime.onThisNode().processes().stream()
                 .flatMap(each -> each instanceof ReleaseProcess process ? Stream.of(process.origin()) : Stream.empty());
     }
 

@@ -11,10 +11,10 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus.Phase;
-import meridian.autoscale.process.InstanceLogs;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.Logs;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.GatewayLoad;
 import meridian.component.ServiceRoutes;
@@ -103,11 +103,11 @@ public final class StatusReader {
         FailedProcess process = release.failedProcess();
         return process == null
                 ? ""
-                : logs().showLastOutput(ServiceTarget.nameOf(application, process.service()), process.id());
+                : logs().showLastOutput(new GroupName(application, process.service()), process.id());
     }
 
-    private InstanceLogs logs() {
-        return parts.targets().agent().logs();
+    private Logs logs() {
+        return parts.runtime().logs();
     }
 
     /** Returns a release for a list, and so without its differences and its output. */
@@ -159,7 +159,7 @@ public final class StatusReader {
                         sourceOf(each.getValue().process()),
                         urls(each.getValue().routes()),
                         regions(
-                                ServiceTarget.nameOf(application, each.getKey()),
+                                new GroupName(application, each.getKey()),
                                 pools.getOrDefault(each.getKey(), Map.of()),
                                 responses)))
                 .toList();
@@ -189,14 +189,13 @@ public final class StatusReader {
     }
 
     private List<DeployApi.RegionStatus> regions(
-            String target, Map<String, ScaleApi.Live> pools, Map<String, GatewayLoad.Responses> responses) {
+            GroupName service, Map<String, ScaleApi.Live> pools, Map<String, GatewayLoad.Responses> responses) {
         return pools.entrySet().stream()
                 .map(each -> new DeployApi.RegionStatus(
                         each.getKey(),
-                        logs().showCrash(
-                                        target,
-                                        each.getValue().condition(),
-                                        each.getValue().instances()),
+                        each.getValue()
+                                .condition()
+                                .withLastLine(logs(), service, each.getValue().instances()),
                         each.getValue().instances().stream()
                                 .map(instance -> new DeployApi.InstanceSummary(
                                         instance, responses.getOrDefault(instance.id(), GatewayLoad.Responses.NONE)))

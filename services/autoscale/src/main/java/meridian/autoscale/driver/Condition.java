@@ -1,10 +1,26 @@
 package meridian.autoscale.driver;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Optional;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.Logs;
 import meridian.server.config.Kind;
 
 /** The state of a target in a region, and its explanation. */
 public record Condition(State state, String reason) {
+    /**
+     * Adds the last line of the crashing instance to a crash loop, for a response to a client. The condition itself has no output, since it is stored and logged.
+     */
+    public Condition withLastLine(Logs logs, GroupName group, List<InstanceStatus> instances) {
+        Optional<InstanceStatus> crashing = InstanceStatus.firstCrashing(instances);
+        if (state != State.CRASH_LOOP || crashing.isEmpty()) {
+            return this;
+        }
+        String line = logs.showLastLine(group, crashing.get().id());
+        return line.isEmpty() ? this : new Condition(state, reason + " (last logged: " + line + ")");
+    }
+
     public enum State {
         STEADY,
         SCALING,

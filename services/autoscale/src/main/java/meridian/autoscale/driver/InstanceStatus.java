@@ -7,8 +7,10 @@ import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of the process driver.
+ * An instance, as its runtime reports it.
  *
+ * @param node the machine on which it runs
+ * @param pid only for people to find it there; 0 if it is unknown
  * @param cpuPercent null unless it was requested and has been measured
  * @param error its last failure, until it has run for a while. It has nothing of its output, and so may be stored
  * @param release of its application; null for other targets, and until its node has reported it

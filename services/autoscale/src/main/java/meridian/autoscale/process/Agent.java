@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.spec.Execution;
+import meridian.autoscale.spec.GroupName;
 import meridian.autoscale.spec.ProcessTemplate;
-import meridian.autoscale.spec.ReleaseProcess;
+import meridian.autoscale.spec.Quotas;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
@@ -41,12 +42,7 @@ import meridian.server.sandbox.Sandboxes;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the instances that are assigned to this node, and keeps the ready ones in the registry. */
-public final class Agent implements AutoCloseable {
-    /** The prefix of the fleets' keys, which continue with {@code REGION/TARGET}. */
-    public static final String FLEETS = "fleets/";
-
-    /** Begins the title of the tokens that the nodes create for their processes. */
-    public static final String TOKEN_TITLE = "instances on ";
+final class Agent implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDLE_INTERVAL = Duration.ofHours(1);
@@ -56,18 +52,20 @@ public final class Agent implements AutoCloseable {
     final NodeContext node;
     final ProcessConfig config;
     final ClientVariables clientVariables;
+    final Quotas quotas;
+    final SharedLimits sharedLimits;
     private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
-    private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
+    private final Set<LocalExecution> executions = ConcurrentHashMap.newKeySet();
     private final Containers containers;
-    private final Rpc<Boolean, Capacity> capacities;
+
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Rpc<Query, Report> reports;
     private final Rpc<String, Boolean> usage;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
     private final List<Runnable> unwatch;
-    private final Quotas quotas;
+
     private volatile List<ServiceDirectory.Registration> published = List.of();
     private volatile String publishError = "";
     private Map<String, Fleet> fleets = Map.of();
@@ -81,18 +79,17 @@ public final class Agent implements AutoCloseable {
 
     record Report(boolean enabled, int free, List<InstanceStatus> instances) {}
 
-    public Agent(NodeContext node, ProcessConfig config) {
+    Agent(NodeContext node, ProcessConfig config, InstanceLogs logs) {
         this.node = node;
         this.config = config;
         this.clientVariables = new ClientVariables(node);
         this.self = node.cluster().self().node().name();
-        this.logs = new InstanceLogs(node, config.logBytes());
+        this.logs = logs;
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
         this.containers = new Containers(config, node.environment().disk());
-        this.quotas = new Quotas(node.state(), this::capacity);
-        this.capacities =
-                node.cluster().rpc(Rpc.Spec.of("autoscale-capacity", Boolean.class, Capacity.class), _ -> capacity());
+        this.quotas = new Quotas(node.state());
+        this.sharedLimits = new SharedLimits(quotas, this::capacity);
         this.usage = node.cluster()
                 .rpc(
                         Rpc.Spec.of("autoscale-endpoint-used", String.class, Boolean.class),
@@ -107,49 +104,25 @@ public final class Agent implements AutoCloseable {
         if (config.enabled() || logs.exist()) {
             jobs.add(node.jobs().every("register", IDLE_INTERVAL, this::register));
         }
-        this.unwatch =
-                List.of(node.state().watch(FLEETS, this::changed), node.state().watch(Quotas.PREFIX, this::changed));
+        this.unwatch = List.of(
+                node.state().watch(LocalRuntime.FLEETS, this::changed),
+                node.state().watch(Quotas.PREFIX, this::changed));
     }
 
-    public InstanceLogs logs() {
+    InstanceLogs logs() {
         return logs;
     }
 
-    public int instances() {
+    int instances() {
         return processes.size();
     }
 
-    public boolean isEnabled() {
-        return config.enabled();
-    }
-
-    public Quotas quotas() {
-        return quotas;
-    }
-
-    public Containers containers() {
+    Containers containers() {
         return containers;
     }
 
-    /** Returns the operating system user of instances; empty for the node's own. */
-    public Optional<String> user() {
-        return config.user();
-    }
-
-    /** Refuses a command that would contain a secret of the process, or a credential of its account. */
-    public void requireNoCredentials(ProcessTemplate template) {
-        Set<String> credentials = new HashSet<>();
-        if (template.account() != null) {
-            credentials.addAll(clientVariables.namesOfCredentials());
-        }
-        if (template instanceof ReleaseProcess process) {
-            credentials.addAll(process.origin().secrets().keySet());
-        }
-        Expansion.requireNoCredentials(template.spec(), credentials);
-    }
-
     /** Returns those of this node's instances and runs. */
-    public List<ProcessTemplate> specs() {
+    List<ProcessTemplate> templates() {
         return Stream.concat(
                         processes.values().stream()
                                 .filter(each -> each.phase() != Phase.STOPPED)
@@ -158,7 +131,13 @@ public final class Agent implements AutoCloseable {
                 .toList();
     }
 
-    private Capacity capacity() {
+    List<ProcessTemplate> templatesOf(String application) {
+        return templates().stream()
+                .filter(each -> each.application().equals(Optional.of(application)))
+                .toList();
+    }
+
+    Capacity capacity() {
         return config.enabled()
                 ? new Capacity(
                         config.instancesMax(),
@@ -171,50 +150,31 @@ public final class Agent implements AutoCloseable {
                 : new Capacity(0, 0, 0, false);
     }
 
-    /** Returns the total capacities of those of the nodes that respond. */
-    public Map<NodeId, Capacity> capacities(Collection<NodeId> nodes) {
-        return capacities.callEach(nodes, true, TIMEOUT).join();
-    }
-
-    /** Returns how many more processes of a target fit on this node, and into the quota of its application. */
-    private int slots(String target, Capacity need) {
+    /** Returns how many more such processes fit on this node, and into the quota of their application. */
+    private int slots(@Nullable String application, Capacity need) {
         Capacity total = capacity();
-        List<ProcessTemplate> running = specs();
-        int slots = remainder(total, running.stream()).slots(need);
-        if (!ServiceTarget.isOne(target)) {
+        int slots = remainder(total, templates()).slots(need);
+        if (application == null) {
             return slots;
         }
-        String application = target.substring(0, target.indexOf('.'));
-        Stream<ProcessTemplate> own =
-                running.stream().filter(each -> each.application().equals(Optional.of(application)));
-        return Math.min(slots, remainder(quotas.of(application).of(total), own).slots(need));
+        return Math.min(
+                slots,
+                remainder(total.within(quotas.of(application)), templatesOf(application))
+                        .slots(need));
     }
 
-    private static Capacity remainder(Capacity total, Stream<ProcessTemplate> running) {
-        return running.map(Capacity::neededBy).reduce(total, Capacity::minus);
+    private static Capacity remainder(Capacity total, List<ProcessTemplate> running) {
+        return running.stream().map(Capacity::neededBy).reduce(total, Capacity::minus);
     }
 
     /** Returns whether this node could start such a process now. */
-    public boolean hasRoom(String target, ProcessTemplate spec) {
-        return slots(target, Capacity.neededBy(spec)) > 0;
+    boolean hasRoom(ProcessTemplate template) {
+        return slots(template.application().orElse(null), Capacity.neededBy(template)) > 0;
     }
 
-    /** Returns how many such processes each of the nodes could start now; nothing for one that does not respond. */
-    public Map<NodeId, Integer> freeSlots(Collection<NodeId> nodes, ProcessTemplate spec) {
-        String target = ServiceTarget.nameOf(spec.application().orElseThrow(), "");
-        return reports(nodes, new Query(target, false, Capacity.neededBy(spec))).entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().free));
-    }
-
-    /**
-     * Starts a process that runs once.
-     *
-     * @param log the name under which its output is kept
-     * @param confirm returns whether the cluster still wants it to run here, by a linearizable read
-     */
-    public synchronized Execution execute(
-            String log, String id, ProcessTemplate spec, Duration lease, BooleanSupplier confirm) {
-        Execution execution = new Execution(this, log, id, spec, lease, confirm);
+    synchronized Execution execute(
+            String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
+        LocalExecution execution = new LocalExecution(this, log, id, template, lease, confirm);
         executions.add(execution);
         execution.outcome().thenRun(() -> {
             executions.remove(execution);
@@ -224,8 +184,8 @@ public final class Agent implements AutoCloseable {
         return execution;
     }
 
-    JsonRow<Fleet> fleet(String target) {
-        return new JsonRow<>(node.state(), FLEETS + node.cluster().self().region() + "/" + target, Fleet.class);
+    JsonRow<Fleet> fleet(String region, String target) {
+        return new JsonRow<>(node.state(), LocalRuntime.FLEETS + region + "/" + target, Fleet.class);
     }
 
     Map<NodeId, Report> reports(Collection<NodeId> nodes, Query query) {
@@ -242,16 +202,17 @@ public final class Agent implements AutoCloseable {
             node.state().catchUp();
             caughtUp = true;
         }
-        follow(fleet("").below());
-        clientVariables.retain(() -> specs().stream()
+        follow(fleet(node.cluster().self().region(), "").below());
+        clientVariables.retain(() -> templates().stream()
                 .flatMap(each -> Stream.ofNullable(each.account()))
                 .collect(Collectors.toSet()));
     }
 
     private synchronized void follow(Map<String, Fleet> current) {
         fleets = current;
-        quotas.refresh(
-                specs().stream().flatMap(each -> each.application().stream()).collect(Collectors.toSet()));
+        sharedLimits.refresh(templates().stream()
+                .flatMap(each -> each.application().stream())
+                .collect(Collectors.toSet()));
         processes.values().removeIf(each -> each.phase() == Phase.STOPPED);
         ports.keySet().retainAll(processes.keySet());
         Set<String> wanted = new HashSet<>();
@@ -259,16 +220,16 @@ public final class Agent implements AutoCloseable {
                 .filter(each -> !each.stopping())
                 .forEach(each -> {
                     wanted.add(each.id());
-                    if (!processes.containsKey(each.id()) && hasRoom(target, fleet.specOf(each))) {
+                    if (!processes.containsKey(each.id()) && hasRoom(fleet.specOf(each))) {
                         ManagedProcess process = new ManagedProcess(this, target, each.id(), fleet.specOf(each));
                         processes.put(each.id(), process);
                         process.start();
                     }
                 }));
         processes.values().stream().filter(each -> !wanted.contains(each.id)).forEach(ManagedProcess::stop);
-        logs.delete(target -> !ServiceTarget.isOne(target)
-                && !fleets.containsKey(target)
-                && processes.values().stream().noneMatch(each -> each.target.equals(target)));
+        logs.delete(group -> group.application() == null
+                && !fleets.containsKey(group.name())
+                && processes.values().stream().noneMatch(each -> each.target.equals(group.name())));
     }
 
     private Stream<Fleet.Assignment> own(Fleet fleet) {
@@ -290,7 +251,9 @@ public final class Agent implements AutoCloseable {
                 .map(each -> InstanceStatus.withoutProcess(each.id(), self, Phase.STOPPED));
         return new Report(
                 config.enabled(),
-                slots(query.target, Objects.requireNonNullElse(query.need, new Capacity(1, 0, 0, false))),
+                slots(
+                        GroupName.parse(query.target).application(),
+                        Objects.requireNonNullElse(query.need, new Capacity(1, 0, 0, false))),
                 Stream.concat(running, stopped).toList());
     }
 
@@ -360,7 +323,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public void close() {
         unwatch.forEach(Runnable::run);
-        executions.forEach(Execution::abandon);
+        executions.forEach(LocalExecution::abandon);
         if (!processes.isEmpty()) {
             publish(List.of());
             CompletableFuture.allOf(processes.values().stream()

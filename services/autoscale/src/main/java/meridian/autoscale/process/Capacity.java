@@ -1,5 +1,6 @@
 package meridian.autoscale.process;
 
+import meridian.autoscale.spec.ApplicationQuota;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.ProcessTemplate;
 
@@ -8,15 +9,20 @@ import meridian.autoscale.spec.ProcessTemplate;
  *
  * @param containers whether the node has a container runtime, or the instance needs one
  */
-public record Capacity(int instances, long memoryBytes, long milliCpus, boolean containers) {
+record Capacity(int instances, long memoryBytes, long milliCpus, boolean containers) {
     /** A process without a limit reserves nothing. */
-    public static Capacity neededBy(ProcessTemplate template) {
+    static Capacity neededBy(ProcessTemplate template) {
         ProcessSpec.Limits limits = template.spec().limits();
         return new Capacity(
                 1,
                 limits.memoryBytes() == ProcessSpec.UNLIMITED ? 0 : limits.memoryBytes(),
                 Math.round(limits.sandbox().cpus() * 1000),
                 template.image().isPresent());
+    }
+
+    /** Returns an application's part of a node's capacity. */
+    Capacity within(ApplicationQuota quota) {
+        return new Capacity(quota.instancesOf(instances), quota.memoryOf(memoryBytes), milliCpus, containers);
     }
 
     Capacity minus(Capacity used) {

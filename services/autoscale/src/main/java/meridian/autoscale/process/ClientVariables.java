@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.PasswordSource;
@@ -48,7 +49,7 @@ final class ClientVariables {
 
     ClientVariables(NodeContext node) {
         this.node = node;
-        this.title = Agent.TOKEN_TITLE + node.cluster().self().node().name();
+        this.title = ProcessRuntime.TOKEN_TITLE + node.cluster().self().node().name();
     }
 
     /** @param folder of the instance, for the files that the variables name */

@@ -22,7 +22,7 @@ import meridian.base.Machine;
 import meridian.server.Refusal;
 
 /** Runs container images through the command line that Podman and Docker have in common. */
-public final class Containers {
+final class Containers {
     private static final Duration PULL_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int OUTPUT_BYTES_MAX = 16 << 10;
@@ -49,7 +49,7 @@ public final class Containers {
     }
 
     /** Returns a reference that always names the image which the tag names now. An image of {@code localhost/} is not pulled. */
-    public String pin(String image) throws InterruptedException {
+    String pin(String image) throws InterruptedException {
         boolean hasDigest = image.contains("@");
         if (!image.startsWith("localhost/")) {
             var _ = run(PULL_TIMEOUT, "pull", "--quiet", image);

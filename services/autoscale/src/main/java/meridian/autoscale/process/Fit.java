@@ -7,20 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.autoscale.spec.ApplicationQuota;
+import meridian.autoscale.spec.ProcessRuntime.Minimum;
 import meridian.autoscale.spec.ProcessTemplate;
-import meridian.autoscale.spec.Target;
-import meridian.autoscale.spec.Workload;
 import meridian.component.Formats;
 
-/** Checks whether the minimum sizes of targets fit on the nodes of a region, by placing each instance on the node with the most free slots. */
-public final class Fit {
+/** Checks whether the minimum sizes of groups fit on the nodes of a region, by placing each instance on the node with the most free slots. */
+final class Fit {
     private final String region;
     private final List<Capacity> free;
     private final boolean isEnabled;
     private final String memorySetting;
     private final String instancesSetting;
 
-    public Fit(String region, Collection<Capacity> nodes) {
+    Fit(String region, Collection<Capacity> nodes) {
         this(region, nodes, "autoscale.process.memory-max", "autoscale.process.instances-max");
     }
 
@@ -33,39 +32,33 @@ public final class Fit {
     }
 
     /** Returns the check against an application's part of each node. */
-    public static Fit ofQuota(String region, Collection<Capacity> nodes, ApplicationQuota quota) {
-        return new Fit(region, nodes.stream().map(quota::of).toList(), "quota.memory", "quota.instances");
+    static Fit ofQuota(String region, Collection<Capacity> nodes, ApplicationQuota quota) {
+        return new Fit(
+                region, nodes.stream().map(node -> node.within(quota)).toList(), "quota.memory", "quota.instances");
     }
 
-    /** Returns the problem of a region in which no node has the process driver. */
-    public static String disabledIn(String region) {
-        return "no node in the region " + region
-                + " runs programs: set autoscale.process.enabled in the nodes' configuration, and restart them";
-    }
-
-    /** Takes the capacity for a target that already runs, as far as there is any. */
-    public void reserve(Target target) {
-        if (target.workload() instanceof Workload.Processes(ProcessTemplate spec)) {
-            var _ = place(Capacity.neededBy(spec), target.policy().min());
-        }
+    /** Takes the capacity for a group that already runs, as far as there is any. */
+    void reserve(Minimum group) {
+        var _ = place(needOf(group), group.count());
     }
 
     /**
-     * Returns the first problem. A rollout needs one more instance of each target.
+     * Returns the first problem. A rollout needs one more instance of each group.
      *
      * @param runs processes that start at times, by name
      */
-    public Optional<String> problem(List<Target> targets, Map<String, ProcessTemplate> runs) {
+    Optional<String> problem(List<Minimum> groups, Map<String, ProcessTemplate> runs) {
         if (!isEnabled) {
-            return Optional.of(free.isEmpty() ? "the cluster has no node in " + region : disabledIn(region));
+            return Optional.of(
+                    free.isEmpty() ? "the cluster has no node in " + region : ProcessConfig.disabledIn(region));
         }
-        List<Target> largestFirst = targets.stream()
+        List<Minimum> largestFirst = groups.stream()
                 .sorted(Comparator.comparingLong(each -> -needOf(each).memoryBytes()))
                 .toList();
-        for (Target target : largestFirst) {
-            if (!place(needOf(target), target.policy().min())) {
-                return Optional.of(describe(
-                        target.name(), "its " + Formats.count(target.policy().min(), "instance"), needOf(target)));
+        for (Minimum group : largestFirst) {
+            if (!place(needOf(group), group.count())) {
+                return Optional.of(
+                        describe(group.name(), "its " + Formats.count(group.count(), "instance"), needOf(group)));
             }
         }
         for (Map.Entry<String, ProcessTemplate> run : runs.entrySet()) {
@@ -75,13 +68,13 @@ public final class Fit {
             }
         }
         return largestFirst.stream()
-                .filter(target -> !place(needOf(target), 1))
+                .filter(group -> !place(needOf(group), 1))
                 .findFirst()
-                .map(target -> describe(target.name(), "the further instance that a rollout starts", needOf(target)));
+                .map(group -> describe(group.name(), "the further instance that a rollout starts", needOf(group)));
     }
 
-    private static Capacity needOf(Target target) {
-        return Capacity.neededBy(((Workload.Processes) target.workload()).template());
+    private static Capacity needOf(Minimum group) {
+        return Capacity.neededBy(group.template());
     }
 
     private boolean place(Capacity need, int count) {

@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.ServiceTarget;
-import meridian.autoscale.TargetKind;
-import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.InstanceStatus;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.Logs;
 import meridian.autoscale.spec.Origin;
 import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.ReleaseProcess;
@@ -36,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The output of this node's instances, in a folder for each target. */
-public final class InstanceLogs implements AutoCloseable {
+final class InstanceLogs implements Logs, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceLogs.class);
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
@@ -53,6 +52,7 @@ public final class InstanceLogs implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final NodeContext node;
+    private final Function<String, Optional<String>> applicationOfTarget;
     private final Disk disk;
     private final Path folder;
     private final LineLog.Bounds bounds;
@@ -63,14 +63,15 @@ public final class InstanceLogs implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param target or, if it ends with a dot, all with this prefix
+     * @param target a {@link GroupName}
      * @param instance empty for all
      * @param sinceMillis 0 for the newest lines of any age
      */
-    public record Query(String target, String instance, long sinceMillis, int linesMax) {}
+    record Query(String target, String instance, long sinceMillis, int linesMax) {}
 
-    InstanceLogs(NodeContext node, long fileBytes) {
+    InstanceLogs(NodeContext node, long fileBytes, Function<String, Optional<String>> applicationOfTarget) {
         this.node = node;
+        this.applicationOfTarget = applicationOfTarget;
         this.disk = node.environment().disk();
         this.folder = node.folder().resolve("autoscale");
         this.bounds = new LineLog.Bounds(fileBytes, 1, QUEUED_LINES_MAX);
@@ -100,7 +101,7 @@ public final class InstanceLogs implements AutoCloseable {
         }
         Origin origin = process.origin();
         return Optional.of(new Telemetry.Source(
-                origin.application(), target.substring(target.indexOf('.') + 1), instance, origin.release()));
+                origin.application(), GroupName.parse(target).name(), instance, origin.release()));
     }
 
     /** Drops the line if the disk is nearly full: the instance must not block. */
@@ -142,55 +143,42 @@ public final class InstanceLogs implements AutoCloseable {
     }
 
     /** Returns the id of the resource whose residency applies to the output of a target. */
-    private String ownerOf(String target) {
-        Optional<String> application = ServiceTarget.isOne(target)
-                ? Optional.of(target.substring(0, target.indexOf('.')))
-                : node.api().applicationWith(TargetKind.KIND.id(target));
+    private String ownerOf(GroupName group) {
+        Optional<String> application = group.application() == null
+                ? applicationOfTarget.apply(group.name())
+                : Optional.of(group.application());
         return application.map(ResidencyTable.APPLICATIONS::concat).orElse(ResidencyTable.WHOLE_CLUSTER);
     }
 
-    /**
-     * Returns the newest lines of all nodes, by time, for a response to a client. Each begins with its time and its
-     * instance. It is refused outside a strict residency.
-     */
-    public List<String> read(Query query) {
-        node.residencies().requireServable(ownerOf(query.target));
-        return collect(query);
+    @Override
+    public List<String> read(GroupName group, String process, long sinceMillis, int linesMax) {
+        node.residencies().requireServable(ownerOf(group));
+        return collect(new Query(group.toString(), process, sinceMillis, linesMax));
     }
 
-    /** Returns the last lines of an instance or a run under a heading, for a response to a client. */
-    public String showLastOutput(String target, String instance) {
-        String lines = collect(new Query(target, instance, 0, LAST_LINES)).stream()
+    @Override
+    public String showLastOutput(GroupName group, String instance) {
+        String lines = collect(new Query(group.toString(), instance, 0, LAST_LINES)).stream()
                 .map(line -> "\n  " + textOf(line).stripLeading())
                 .collect(Collectors.joining());
-        String shown = node.residencies().show(ownerOf(target), ApplicationText.of(lines));
+        String shown = node.residencies().show(ownerOf(group), ApplicationText.of(lines));
         return shown.isEmpty()
                 ? ""
                 : "\nThe last output of " + instance + ":" + (shown.startsWith("\n") ? "" : " ") + shown;
     }
 
-    /**
-     * Adds the last line of the crashing instance to the condition of a crash loop, for a response to a client. The
-     * condition itself has no output, since rollouts store it and controllers log it.
-     */
-    public Condition showCrash(String target, Condition condition, List<InstanceStatus> instances) {
-        Optional<InstanceStatus> crashing = InstanceStatus.firstCrashing(instances);
-        if (condition.state() != Condition.State.CRASH_LOOP || crashing.isEmpty()) {
-            return condition;
-        }
+    @Override
+    public String showLastLine(GroupName group, String instance) {
         // A query for one instance would read the whole log, and statuses are polled.
         ApplicationText last = ApplicationText.EMPTY;
-        for (String line : collect(new Query(target, "", 0, CRASH_LINES))) {
+        for (String line : collect(new Query(group.toString(), "", 0, CRASH_LINES))) {
             String text = textOf(line);
             // The node's own lines begin with two hyphens, and those of a stack trace are indented.
-            if (line.contains(" " + crashing.get().id() + " ") && !text.matches("(?s)(-- | {4}).*|")) {
+            if (line.contains(" " + instance + " ") && !text.matches("(?s)(-- | {4}).*|")) {
                 last = ApplicationText.of(text);
             }
         }
-        String shown = node.residencies().show(ownerOf(target), last);
-        return shown.isEmpty()
-                ? condition
-                : new Condition(condition.state(), condition.reason() + " (last logged: " + shown + ")");
+        return node.residencies().show(ownerOf(group), last);
     }
 
     /** Removes the time and the instance from a line. */
@@ -235,9 +223,9 @@ public final class InstanceLogs implements AutoCloseable {
     }
 
     private String[] search(Query query) {
+        GroupName wanted = GroupName.parse(query.target);
         Stream<String> lines = targets().stream()
-                .filter(target ->
-                        query.target.endsWith(".") ? target.startsWith(query.target) : target.equals(query.target))
+                .filter(target -> wanted.includes(GroupName.parse(target)))
                 .flatMap(target -> newest(search(target, query), query.linesMax).stream());
         return newest(lines, query.linesMax).toArray(String[]::new);
     }
@@ -288,10 +276,10 @@ public final class InstanceLogs implements AutoCloseable {
         return text.substring(start, Math.max(start, text.lastIndexOf("\n")));
     }
 
-    /** Deletes the logs of the targets whose names pass the test. */
-    public synchronized void delete(Predicate<String> unused) {
+    @Override
+    public synchronized void delete(Predicate<GroupName> unused) {
         for (String target : targets()) {
-            if (unused.test(target)) {
+            if (unused.test(GroupName.parse(target))) {
                 Optional.ofNullable(open.remove(target)).ifPresent(LineLog::close);
                 disk.delete(folder.resolve(target));
             }

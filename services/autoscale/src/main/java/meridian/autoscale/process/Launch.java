@@ -217,7 +217,7 @@ final class Launch {
     }
 
     private void applyQuota(Sandbox sandbox, String application) {
-        Quotas.Limits limits = agent.quotas().limitsOf(application);
+        SharedLimits.Limits limits = agent.sharedLimits.limitsOf(application);
         DiskReserve reserve = agent.node.diskAlarm().reserve();
         if (template.image().isPresent()) {
             sandbox.disk(DiskLimit.ofContainer(

@@ -31,6 +31,12 @@ public record ProcessConfig(
         }
     }
 
+    /** Returns the problem of a region in which no node has {@link #enabled}. */
+    public static String disabledIn(String region) {
+        return "no node in the region " + region
+                + " runs programs: set autoscale.process.enabled in the nodes' configuration, and restart them";
+    }
+
     public static ProcessConfig read(Fields fields) {
         return new ProcessConfig(
                 fields.value(

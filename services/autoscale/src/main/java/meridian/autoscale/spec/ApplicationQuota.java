@@ -1,7 +1,6 @@
 package meridian.autoscale.spec;
 
 import java.util.Objects;
-import meridian.autoscale.process.Capacity;
 import meridian.base.Amount;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
@@ -42,13 +41,14 @@ public record ApplicationQuota(
                         .orElse(null));
     }
 
-    /** Returns its part of a node's capacity. */
-    public Capacity of(Capacity node) {
-        return new Capacity(
-                Math.min(node.instances(), instances == null ? Math.ceilDiv(node.instances(), 2) : instances),
-                memory == null ? node.memoryBytes() / 2 : Amount.bytes(memory),
-                node.milliCpus(),
-                node.containers());
+    /** Returns its part of the instances that a node can run. */
+    public int instancesOf(int total) {
+        return Math.min(total, instances == null ? Math.ceilDiv(total, 2) : instances);
+    }
+
+    /** Returns its part of a node's memory for processes. */
+    public long memoryOf(long totalBytes) {
+        return memory == null ? totalBytes / 2 : Amount.bytes(memory);
     }
 
     public long temporaryBytes() {

@@ -30,8 +30,9 @@ public record Target(
         Duration interval,
         Duration timeout,
         Duration signalAgeMax) {
+    public static final String NAME_PATTERN = "[a-z][a-z0-9-]{0,47}";
     public static final Kind<String> NAME =
-            Kinds.matching("[a-z][a-z0-9-]{0,47}", "a name of up to 48 lower-case letters, digits and dashes", "shop");
+            Kinds.matching(NAME_PATTERN, "a name of up to 48 lower-case letters, digits and dashes", "shop");
     private static final List<String> DRIVERS = List.of("process", "kubernetes", "pipeline", "webhook");
     private static final int SIGNALS_MAX = 8;
     private static final int SCHEDULES_MAX = 16;

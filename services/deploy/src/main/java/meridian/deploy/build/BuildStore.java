@@ -29,7 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import meridian.autoscale.process.Quotas;
+import meridian.autoscale.spec.Quotas;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.base.KeyRange;

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
 import meridian.autoscale.driver.InstanceStatus;
+import meridian.autoscale.spec.GroupName;
 import meridian.base.Address;
 import meridian.cluster.Rpc;
 import meridian.component.GatewayLoad;
@@ -52,8 +52,7 @@ public final class Instances {
     public Map<String, Map<String, ScaleApi.Live>> observe(String application, Collection<String> services) {
         // All controllers are asked before the first response is awaited.
         Map<String, Map<String, CompletableFuture<ScaleApi.Live>>> requested = new LinkedHashMap<>();
-        services.forEach(
-                service -> requested.put(service, targets.observe(ServiceTarget.nameOf(application, service))));
+        services.forEach(service -> requested.put(service, targets.observe(new GroupName(application, service))));
         Map<String, Map<String, ScaleApi.Live>> pools = new LinkedHashMap<>();
         requested.forEach((service, regions) -> regions.forEach((region, live) ->
                 pools.computeIfAbsent(service, _ -> new LinkedHashMap<>()).put(region, live.join())));

@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import meridian.autoscale.ServiceTarget;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.InstanceSet;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.Service;
 import meridian.deploy.state.Release;
@@ -67,11 +69,11 @@ public record ReleaseChange(String application, Release old, Release next) {
     public static List<ServiceTarget> targets(String application, Programs programs) {
         return programs.services().entrySet().stream()
                 .map(each -> new ServiceTarget(
-                        ServiceTarget.nameOf(application, each.getKey()),
+                        new GroupName(application, each.getKey()).toString(),
                         each.getValue().policy(),
                         each.getValue().regions().stream()
-                                .map(region -> new ServiceTarget.Region(
-                                        region, each.getValue().process(), null))
+                                .map(region ->
+                                        InstanceSet.of(region, each.getValue().process()))
                                 .toList()))
                 .toList();
     }
@@ -90,7 +92,7 @@ public record ReleaseChange(String application, Release old, Release next) {
 
     private Optional<ServiceTarget> target(String name, Service service, Rollout rollout) {
         Optional<Service> before = previous(name);
-        List<ServiceTarget.Region> regions = new ArrayList<>();
+        List<InstanceSet> regions = new ArrayList<>();
         for (String region : Stream.concat(
                         service.regions().stream(), before.stream().flatMap(each -> each.regions().stream()))
                 .distinct()
@@ -103,13 +105,13 @@ public record ReleaseChange(String application, Release old, Release next) {
                     && canaryRegion(service, rollout).equals(Optional.of(region));
             before.filter(each -> !isUpdated && each.regions().contains(region))
                     .or(() -> Optional.of(service).filter(_ -> isUpdated || hasCanary))
-                    .ifPresent(each -> regions.add(
-                            new ServiceTarget.Region(region, each.process(), hasCanary ? service.process() : null)));
+                    .ifPresent(each ->
+                            regions.add(new InstanceSet(region, each.process(), hasCanary ? service.process() : null)));
         }
         String policy = before.filter(_ -> rollout.stage() == Rollout.Stage.CANARY)
                 .orElse(service)
                 .policy();
-        return Optional.of(new ServiceTarget(ServiceTarget.nameOf(application, name), policy, regions))
+        return Optional.of(new ServiceTarget(new GroupName(application, name).toString(), policy, regions))
                 .filter(_ -> !regions.isEmpty());
     }
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import meridian.autoscale.ServiceTarget;
-import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.Execution;
+import meridian.autoscale.spec.Execution;
+import meridian.autoscale.spec.GroupName;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.cluster.SystemState;
 import meridian.component.Formats;
@@ -28,7 +28,7 @@ public final class Runner {
     private final NodeContext node;
     private final DeployState state;
     private final RunCommands commands;
-    private final Agent agent;
+    private final ProcessRuntime runtime;
     private final String self;
     private final Runnable onEnd;
     private final Map<Key, Started> started = new ConcurrentHashMap<>();
@@ -39,11 +39,11 @@ public final class Runner {
     private record Started(Execution execution, CompletableFuture<Boolean> timedOut) {}
 
     /** @param onEnd is called when a process has ended, and must cause a call of {@link #reconcile} */
-    public Runner(NodeContext node, DeployState state, RunCommands commands, Agent agent, Runnable onEnd) {
+    public Runner(NodeContext node, DeployState state, RunCommands commands, ProcessRuntime runtime, Runnable onEnd) {
         this.node = node;
         this.state = state;
         this.commands = commands;
-        this.agent = agent;
+        this.runtime = runtime;
         this.self = node.cluster().self().node().name();
         this.onEnd = onEnd;
     }
@@ -122,15 +122,15 @@ public final class Runner {
                 .get(key.job);
         // The leader may have placed several runs into the last slot. It moves those that stay pending.
         if (process != null
-                && agent.hasRoom(ServiceTarget.nameOf(key.application, key.job), process)
+                && runtime.hasRoom(process)
                 && change(key, Run.State.PENDING::equals, found -> found.started(now()))) {
             start(key, run, command.isEmpty() ? process : process.withCommand(command));
         }
     }
 
     private void start(Key key, Run run, ReleaseProcess process) {
-        Execution execution = agent.execute(
-                ServiceTarget.nameOf(key.application, key.job),
+        Execution execution = runtime.startRun(
+                new GroupName(key.application, key.job),
                 run.id(key.job),
                 process,
                 Duration.ofMillis(run.limits().leaseMillis()),

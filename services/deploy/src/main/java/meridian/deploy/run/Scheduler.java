@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import meridian.autoscale.process.Agent;
-import meridian.autoscale.process.Execution;
+import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.NodeId;
 import meridian.base.Spelling;
 import meridian.base.Ticker;
@@ -38,17 +37,18 @@ public final class Scheduler {
     private final NodeContext node;
     private final DeployState state;
     private final RunCommands commands;
-    private final Agent agent;
+    private final ProcessRuntime runtime;
     private final Duration lease;
 
     /** When this node first saw each unreachable run. The time of day could jump, and so shorten the wait. */
     private final Map<List<?>, Long> unreachable = new ConcurrentHashMap<>();
 
-    public Scheduler(NodeContext node, DeployState state, RunCommands commands, Agent agent, Duration lease) {
+    public Scheduler(
+            NodeContext node, DeployState state, RunCommands commands, ProcessRuntime runtime, Duration lease) {
         this.node = node;
         this.state = state;
         this.commands = commands;
-        this.agent = agent;
+        this.runtime = runtime;
         this.lease = lease;
     }
 
@@ -158,7 +158,7 @@ public final class Scheduler {
                     .toList();
             Map<NodeId, Integer> slots = Optional.ofNullable(
                             programs.processes().get(name))
-                    .map(process -> agent.freeSlots(
+                    .map(process -> runtime.freeSlots(
                             members.stream().map(ClusterMember::node).toList(), process))
                     .orElse(Map.of());
             return members.stream()
@@ -183,7 +183,7 @@ public final class Scheduler {
             Ticker ticker = node.environment().ticker();
             long since = unreachable.computeIfAbsent(List.of(application, name, run), _ -> ticker.nanos());
             return ticker.since(since)
-                            .compareTo(Execution.timeToEnd(
+                            .compareTo(runtime.timeToEnd(
                                     Duration.ofMillis(run.limits().leaseMillis())))
                     > 0;
         }

@@ -12,10 +12,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.spec.InstanceSet;
 import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.GatewayLoad;
 import meridian.deploy.spec.Programs;
@@ -86,7 +86,7 @@ class RolloutPlanTest {
                         ? run.enter(defect == Defect.COMMAND_FAILS ? Run.State.FAILED : Run.State.SUCCEEDED, 0, "")
                         : run);
                 CHANGE.targets(rollout).getFirst().regions().stream()
-                        .filter(region -> !down.contains(region.name()))
+                        .filter(region -> !down.contains(region.region()))
                         .forEach(this::follow);
                 switch (plan.next(
                         rollout,
@@ -108,8 +108,8 @@ class RolloutPlanTest {
         }
 
         /** Behaves like a fleet with one instance. */
-        private void follow(ServiceTarget.Region target) {
-            String region = target.name();
+        private void follow(InstanceSet target) {
+            String region = target.region();
             Map<Integer, InstanceStatus> own = Objects.requireNonNull(instances.get(region));
             List<Integer> wanted = Stream.concat(Stream.of(target.process()), Stream.ofNullable(target.canary()))
                     .map(each -> ((ReleaseProcess) each).origin().release())

@@ -5,49 +5,30 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.autoscale.spec.ApplicationQuota;
-import meridian.cluster.JsonRow;
-import meridian.cluster.SystemState;
+import meridian.autoscale.spec.Quotas;
 import meridian.server.sandbox.SharedLimit;
 
-/** Stores the quotas of applications, and has the limits that the processes of each share on this node. */
-public final class Quotas {
-    static final String PREFIX = "quotas/";
-
-    private final SystemState state;
+/** Has the limits that the processes of each application share on this node. */
+final class SharedLimits {
+    private final Quotas quotas;
     private final Supplier<Capacity> capacity;
     private final Map<String, Limits> limits = new ConcurrentHashMap<>();
 
     record Limits(SharedLimit memory, SharedLimit temporaryFiles) {}
 
     /** @param capacity of this node */
-    Quotas(SystemState state, Supplier<Capacity> capacity) {
-        this.state = state;
+    SharedLimits(Quotas quotas, Supplier<Capacity> capacity) {
+        this.quotas = quotas;
         this.capacity = capacity;
-    }
-
-    public JsonRow<ApplicationQuota> row(String application) {
-        return new JsonRow<>(state, PREFIX + application, ApplicationQuota.class);
-    }
-
-    public void set(String application, ApplicationQuota quota) {
-        state.update(txn -> row(application).put(txn, quota));
-    }
-
-    public void delete(String application) {
-        state.update(row(application)::delete);
-    }
-
-    public ApplicationQuota of(String application) {
-        return row(application).get().orElse(ApplicationQuota.DEFAULT);
     }
 
     /** Returns an application's limits, with the values of its current quota. */
     Limits limitsOf(String application) {
-        ApplicationQuota quota = of(application);
+        ApplicationQuota quota = quotas.of(application);
         Limits own = limits.computeIfAbsent(
                 application,
                 _ -> new Limits(new SharedLimit("quota.memory", 0), new SharedLimit("quota.temporary-files", 0)));
-        own.memory.setMax(quota.of(capacity.get()).memoryBytes());
+        own.memory.setMax(capacity.get().within(quota).memoryBytes());
         own.temporaryFiles.setMax(quota.temporaryBytes());
         return own;
     }

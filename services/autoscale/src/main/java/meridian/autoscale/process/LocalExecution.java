@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import meridian.autoscale.spec.Execution;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.ProcessTemplate;
 import meridian.base.Poll;
@@ -19,13 +20,12 @@ import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
 import meridian.server.sandbox.Sandbox;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A process that runs once, under a lease. The node renews the lease each time that it has confirmed its right to run the process. The
  * process's wrapper enforces the lease, so it also ends while the node is suspended.
  */
-public final class Execution implements Supervisor.Program {
+final class LocalExecution implements Execution, Supervisor.Program {
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(40);
 
@@ -48,13 +48,8 @@ public final class Execution implements Supervisor.Program {
     private volatile Optional<Process> process = Optional.empty();
     private volatile long renewed;
 
-    /**
-     * @param exitCode null unless the process has ended by itself
-     * @param leaseExpired whether that may have ended it
-     */
-    public record Outcome(@Nullable Integer exitCode, boolean leaseExpired, String message) {}
-
-    Execution(Agent agent, String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
+    LocalExecution(
+            Agent agent, String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
         this.agent = agent;
         this.log = log;
         this.id = id;
@@ -66,7 +61,7 @@ public final class Execution implements Supervisor.Program {
     }
 
     /** Returns the time after the last possible confirmation by which the process has certainly ended. */
-    public static Duration timeToEnd(Duration lease) {
+    static Duration timeToEnd(Duration lease) {
         // The wrapper waits two seconds between SIGTERM and SIGKILL, and then has to kill a container.
         return lease.plus(lease.dividedBy(CONFIRMATIONS_PER_LEASE)).plusSeconds(5);
     }
@@ -79,7 +74,7 @@ public final class Execution implements Supervisor.Program {
                 agent.node.sandboxes()));
     }
 
-    /** Completes when the process and its descendants have ended. */
+    @Override
     public CompletableFuture<Outcome> outcome() {
         return outcome;
     }
@@ -162,13 +157,13 @@ public final class Execution implements Supervisor.Program {
     }
 
     private void finish(Outcome result) {
-        log("-- " + result.message);
+        log("-- " + result.message());
         cleanedUp
                 .completeOnTimeout(false, CLEANUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenRun(() -> outcome.complete(result));
     }
 
-    /** Sends SIGTERM, and SIGKILL after the process's stop timeout. It does not block. */
+    @Override
     public void stop() {
         if (!outcome.isDone() && stopping.compareAndSet(false, true)) {
             Tasks.run(() -> {

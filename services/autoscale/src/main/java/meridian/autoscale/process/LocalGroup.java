@@ -8,28 +8,28 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
-import meridian.autoscale.policy.Signal;
+import meridian.autoscale.spec.InstanceGroup;
+import meridian.autoscale.spec.InstanceSet;
 import meridian.autoscale.spec.ProcessTemplate;
-import meridian.autoscale.spec.Target;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.JsonRow;
+import meridian.cluster.Table;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import org.jspecify.annotations.Nullable;
 
 /** Assigns instances to the nodes of this region. Their {@link Agent}s do the rest. */
-public final class ProcessDriver implements Driver {
+final class LocalGroup implements InstanceGroup {
     private final NodeContext node;
     private final Agent agent;
-    private final Target target;
+    private final String name;
     private final ProcessTemplate spec;
     private final Optional<ProcessTemplate> canary;
     private final JsonRow<Fleet> row;
@@ -37,31 +37,29 @@ public final class ProcessDriver implements Driver {
     private @Nullable FleetPlan plan;
     private int desired;
 
-    public ProcessDriver(
-            NodeContext node, Agent agent, Target target, ProcessTemplate spec, Optional<ProcessTemplate> canary) {
-        this.canary = canary;
+    LocalGroup(NodeContext node, Agent agent, String name, InstanceSet wanted) {
         this.node = node;
         this.agent = agent;
-        this.target = target;
-        this.spec = spec;
-        this.row = agent.fleet(target.name());
+        this.name = name;
+        this.spec = wanted.process();
+        this.canary = Optional.ofNullable(wanted.canary());
+        this.row = agent.fleet(wanted.region(), name);
     }
 
     @Override
-    public Observation observe() {
+    public Observation observe(boolean withCpu) {
         fleet = row.get().orElse(Fleet.EMPTY);
         Cluster cluster = node.cluster();
         List<ClusterMember> members = cluster.members().stream()
                 .filter(each -> each.site().region().equals(cluster.self().region()) && !cluster.isDown(each))
                 .toList();
-        boolean withCpu = target.policy().signals().stream().anyMatch(each -> each.type() == Signal.Type.CPU);
+
         Map<NodeId, Agent.Report> reports = agent.reports(
                 members.stream()
                         .filter(ClusterMember::isAlive)
                         .map(ClusterMember::node)
                         .toList(),
-                new Agent.Query(
-                        target.name(), withCpu, Capacity.neededBy(spec).max(Capacity.neededBy(canary.orElse(spec)))));
+                new Agent.Query(name, withCpu, Capacity.neededBy(spec).max(Capacity.neededBy(canary.orElse(spec)))));
 
         Map<String, FleetPlan.Host> hosts = new HashMap<>();
         for (ClusterMember member : members) {
@@ -89,7 +87,7 @@ public final class ProcessDriver implements Driver {
                 .filter(each -> each.phase() != Phase.STOPPED)
                 .toList();
         int ready = (int) current.active().stream().filter(current::isReady).count();
-        return new Observation(current.active().size(), ready, cpu(shown), condition(current, shown), shown);
+        return new Observation(current.active().size(), ready, cpu(shown), notice(current, shown), shown);
     }
 
     private static OptionalDouble cpu(List<InstanceStatus> instances) {
@@ -101,43 +99,44 @@ public final class ProcessDriver implements Driver {
                         .reduce(Double::sum);
     }
 
-    private Optional<Condition> condition(FleetPlan current, List<InstanceStatus> instances) {
+    private Optional<Notice> notice(FleetPlan current, List<InstanceStatus> instances) {
         Optional<InstanceStatus> crashing = InstanceStatus.firstCrashing(instances);
         if (crashing.isPresent()) {
-            return crashing.map(each ->
-                    new Condition(Condition.State.CRASH_LOOP, each.id() + " on " + each.node() + ": " + each.error()));
+            return crashing.map(
+                    each -> new Notice(Notice.Type.CRASH_LOOP, each.id() + " on " + each.node() + ": " + each.error()));
         }
         if (!current.canaries().isEmpty()) {
-            return Optional.of(new Condition(Condition.State.UPDATING, "one instance tries a new release"));
+            return Optional.of(new Notice(Notice.Type.UPDATING, "one instance tries a new release"));
         }
         if ((current.active().size() < desired || canary.isPresent())
                 && !current.hasCapacity()
                 && current.active().size() == fleet.assignments().size()) {
-            return Optional.of(new Condition(
-                    Condition.State.QUOTA_EXCEEDED,
+            return Optional.of(new Notice(
+                    Notice.Type.NO_ROOM,
                     "no node of the region has room for an instance; see instances-max, memory-max and cpus-max in autoscale.process"
                             + (spec.application().isEmpty() ? "" : ", and the application's quota")));
         }
-        return Optional.of(current.outdated().size())
-                .filter(count -> count > 0)
-                .map(count ->
-                        new Condition(Condition.State.UPDATING, Formats.count(count, "instance") + " to replace"));
+        if (current.outdated().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Notice(
+                Notice.Type.UPDATING, Formats.count(current.outdated().size(), "instance") + " to replace"));
     }
 
     @Override
-    public void apply(int size, Fence fence) {
+    public void scale(int size, int max, Consumer<Consumer<Table.Txn>> fence) {
         desired = size;
         Fleet next = Objects.requireNonNull(plan)
                 .next(
                         size,
                         // A service has its replacement ready before an instance stops, also at its maximum.
-                        target.policy().max() + (spec.application().isEmpty() ? 0 : 1),
-                        () -> target.name() + "-"
+                        max + (spec.application().isEmpty() ? 0 : 1),
+                        () -> name + "-"
                                 + HexFormat.of()
                                         .toHexDigits(
                                                 node.environment().randomness().nextLong(), 8));
         if (!next.equals(fleet)) {
-            fence.commit(txn -> row.put(txn, next));
+            fence.accept(txn -> row.put(txn, next));
         }
     }
 }
