@@ -52,6 +52,7 @@
     <module>workers/model</module>
     <module>workers/query</module>
     <module>workers/pipeline</module>
+    <module>services/run</module>
     <module>services/autoscale</module>
     <module>services/messaging</module>
     <module>services/postgres</module>
@@ -299,6 +300,11 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-run</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-component</artifactId>
+      <artifactId>meridian-run</artifactId>
     </dependency>
     <dependency>
       <groupId>com.cronutils</groupId>

@@ -1,4 +1,4 @@
-import type { Target as Item, AutoscaleStatus as Status, AutoscaleInstanceStatus as Instance, AutoscaleDecision as Decision } from "@console/api";
+import type { Target as Item, AutoscaleStatus as Status, RunInstanceStatus as Instance, AutoscaleDecision as Decision } from "@console/api";
 import { list, pathOf } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Chart } from "@console/pieces/chart";

@@ -77,6 +77,7 @@ final class ArchitectureRules {
                             "cluster",
                             "component",
                             "node",
+                            "run",
                             "autoscale",
                             "telemetry")),
             Map.entry(
@@ -93,7 +94,10 @@ final class ArchitectureRules {
                             "node",
                             "pipeline")),
             Map.entry("sso", List.of("base", "server", "access", "store", "command", "cluster", "component")),
-            Map.entry("autoscale", List.of("base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry("run", List.of("base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "autoscale",
+                    List.of("base", "server", "access", "store", "command", "cluster", "component", "run")),
             Map.entry(
                     "messaging",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
@@ -307,6 +311,14 @@ final class ArchitectureRules {
                     access -> access.getName().matches("setAccessible|trySetAccessible|privateLookupIn")));
 
     static final ArchRule ONLY_CACHE_KNOWS_LUA = onlyIn("meridian.cache", "org.luaj..");
+
+    /** The autoscaler's component creates the runtime from its section of the configuration. All other code uses the interface. */
+    static final ArchRule ONLY_ITS_HOST_KNOWS_THE_LOCAL_RUNTIME = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(resideInAPackage("meridian.run.local")))
+                    .and(not(named("meridian.autoscale.AutoscaleComponent", "meridian.autoscale.RunningAutoscale"))))
+            .should()
+            .dependOnClassesThat(named("meridian.run.local.LocalRuntime"));
 
     /** Passwords are hashed in one place. */
     static final ArchRule ONLY_ONE_MODULE_HASHES_PASSWORDS = onlyIn("meridian.access", "org.bouncycastle.crypto..");

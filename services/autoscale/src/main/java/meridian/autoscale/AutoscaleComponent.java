@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
-import meridian.autoscale.process.LocalRuntime;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
@@ -13,6 +12,7 @@ import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.component.api.ResourceKind;
+import meridian.run.local.LocalRuntime;
 import meridian.server.config.Fields;
 
 /** Scales processes, Kubernetes workloads, pipelines and machines with their load. */

@@ -1,7 +1,7 @@
 package meridian.autoscale;
 
 import java.util.Map;
-import meridian.autoscale.process.ProcessConfig;
+import meridian.run.local.ProcessConfig;
 import meridian.server.HttpEndpoint;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;

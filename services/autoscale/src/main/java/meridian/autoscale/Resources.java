@@ -8,9 +8,6 @@ import meridian.autoscale.driver.KubernetesDriver;
 import meridian.autoscale.driver.PipelineDriver;
 import meridian.autoscale.driver.ProcessDriver;
 import meridian.autoscale.driver.WebhookDriver;
-import meridian.autoscale.spec.InstanceSet;
-import meridian.autoscale.spec.ProcessRuntime;
-import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.cluster.Rpc;
@@ -18,6 +15,9 @@ import meridian.cluster.Site;
 import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
 import meridian.component.Pipelines;
+import meridian.run.InstanceSet;
+import meridian.run.ProcessRuntime;
+import meridian.run.ProcessTemplate;
 import meridian.server.Refusal;
 
 /** What the controllers and operations of a node share. */

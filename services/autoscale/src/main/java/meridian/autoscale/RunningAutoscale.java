@@ -8,8 +8,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import meridian.autoscale.driver.Condition;
-import meridian.autoscale.process.LocalRuntime;
-import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
@@ -19,6 +17,8 @@ import meridian.component.Problem;
 import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
+import meridian.run.ProcessRuntime;
+import meridian.run.local.LocalRuntime;
 import meridian.server.MetricSource;
 import meridian.server.Tasks;
 

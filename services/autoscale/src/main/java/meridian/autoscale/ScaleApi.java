@@ -3,9 +3,9 @@ package meridian.autoscale;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.policy.Reading;
 import meridian.command.ApiCall;
+import meridian.run.InstanceStatus;
 import org.jspecify.annotations.Nullable;
 
 /** The actions on targets, besides those of {@link TargetKind}, and the records of their status. */

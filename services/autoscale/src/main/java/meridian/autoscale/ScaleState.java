@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import meridian.autoscale.policy.Forecast;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.ProcessRuntime;
 import meridian.autoscale.spec.Target;
 import meridian.base.Bytes;
 import meridian.base.Clock;
@@ -17,6 +15,8 @@ import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
 import meridian.cluster.Table;
+import meridian.run.GroupName;
+import meridian.run.ProcessRuntime;
 import org.jspecify.annotations.Nullable;
 
 /** The component's rows in the system state. Reads are from the local replica. */

@@ -1,8 +1,8 @@
 package meridian.autoscale;
 
 import java.util.List;
-import meridian.autoscale.spec.InstanceSet;
 import meridian.autoscale.spec.Target;
+import meridian.run.InstanceSet;
 
 /**
  * The target of an application's service.

@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Authorizer;
-import meridian.autoscale.spec.ApplicationQuota;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.ProcessRuntime;
-import meridian.autoscale.spec.ProcessTemplate;
 import meridian.autoscale.spec.Workload;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
 import meridian.component.api.Denials;
+import meridian.run.ApplicationQuota;
+import meridian.run.GroupName;
+import meridian.run.ProcessRuntime;
+import meridian.run.ProcessTemplate;
 
 /** Lets the component that deploys applications run their services as targets. It checks no permissions, and methods may block. */
 public final class ServiceTargets {

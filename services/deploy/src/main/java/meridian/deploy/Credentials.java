@@ -15,8 +15,6 @@ import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
-import meridian.autoscale.spec.Origin;
-import meridian.autoscale.spec.ProcessRuntime;
 import meridian.base.Hashes;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
@@ -25,6 +23,8 @@ import meridian.component.api.Request;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Deployment;
 import meridian.node.application.ApplicationFile;
+import meridian.run.Origin;
+import meridian.run.ProcessRuntime;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 

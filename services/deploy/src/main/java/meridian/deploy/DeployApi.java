@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Map;
 import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.InstanceStatus;
 import meridian.command.ApiCall;
 import meridian.component.GatewayLoad;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
+import meridian.run.InstanceStatus;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 

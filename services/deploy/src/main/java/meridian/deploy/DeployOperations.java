@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import meridian.access.Permission.Action;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.ReleaseProcess;
 import meridian.base.Spelling;
 import meridian.cluster.ResidencyTable;
 import meridian.component.api.Declaration;
@@ -27,6 +25,8 @@ import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.node.application.ApplicationFile;
 import meridian.node.application.Applications;
+import meridian.run.GroupName;
+import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
 
 /** Serves {@link DeployApi} and {@link BuildApi}. */

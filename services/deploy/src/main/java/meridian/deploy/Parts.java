@@ -2,7 +2,6 @@ package meridian.deploy;
 
 import meridian.access.Permission.Action;
 import meridian.autoscale.ServiceTargets;
-import meridian.autoscale.spec.ProcessRuntime;
 import meridian.component.NodeContext;
 import meridian.component.api.Denials;
 import meridian.component.api.Releases;
@@ -14,6 +13,7 @@ import meridian.deploy.run.RunCommands;
 import meridian.deploy.run.Scheduler;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
+import meridian.run.ProcessRuntime;
 
 /** Holds the objects that the operations and the background jobs of a node share. */
 record Parts(

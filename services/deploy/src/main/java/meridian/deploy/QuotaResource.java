@@ -3,14 +3,14 @@ package meridian.deploy;
 import java.util.Collection;
 import java.util.Optional;
 import meridian.access.Authorizer;
-import meridian.autoscale.spec.ApplicationQuota;
-import meridian.autoscale.spec.Quotas;
 import meridian.component.api.Change;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.component.api.ResourceKind;
 import meridian.deploy.spec.QuotaKind;
+import meridian.run.ApplicationQuota;
+import meridian.run.Quotas;
 
 /** Serves {@link QuotaKind}. Those who may read an application can see its quota, and only root can change it. */
 record QuotaResource(Quotas quotas) implements Resource<ApplicationQuota, ResourceKind.NoStatus> {

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import meridian.autoscale.spec.Origin;
 import meridian.base.Poll;
 import meridian.base.Spelling;
 import meridian.component.api.Change;
@@ -32,6 +31,7 @@ import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
+import meridian.run.Origin;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.autoscale.spec.Origin;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Encryption;
@@ -25,6 +24,7 @@ import meridian.component.NodeContext;
 import meridian.component.api.Declaration;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
+import meridian.run.Origin;
 import meridian.server.Refusal;
 
 /**

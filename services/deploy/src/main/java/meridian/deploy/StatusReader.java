@@ -12,10 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.InstanceStatus.Phase;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.Logs;
-import meridian.autoscale.spec.ReleaseProcess;
 import meridian.component.GatewayLoad;
 import meridian.component.ServiceRoutes;
 import meridian.deploy.spec.Job;
@@ -28,6 +24,10 @@ import meridian.deploy.state.FailedProcess;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.deploy.state.Run;
+import meridian.run.GroupName;
+import meridian.run.InstanceStatus.Phase;
+import meridian.run.Logs;
+import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
 
 /** Describes applications for the administration API. */

@@ -3,8 +3,9 @@ package meridian.autoscale.driver;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Optional;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.Logs;
+import meridian.run.GroupName;
+import meridian.run.InstanceStatus;
+import meridian.run.Logs;
 import meridian.server.config.Kind;
 
 /** The state of a target in a region, and its explanation. */

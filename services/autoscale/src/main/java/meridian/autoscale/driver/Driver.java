@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
 import meridian.cluster.Table;
+import meridian.run.InstanceStatus;
 
 /** Observes and changes the size of one workload in one region. Its controller calls both methods in each round. */
 public interface Driver {

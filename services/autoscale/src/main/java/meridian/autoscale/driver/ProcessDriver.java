@@ -2,7 +2,7 @@ package meridian.autoscale.driver;
 
 import meridian.autoscale.policy.Policy;
 import meridian.autoscale.policy.Signal;
-import meridian.autoscale.spec.InstanceGroup;
+import meridian.run.InstanceGroup;
 
 /** Scales instances of the {@link ProcessRuntime}. */
 public final class ProcessDriver implements Driver {

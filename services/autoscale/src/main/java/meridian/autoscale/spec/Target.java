@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.autoscale.policy.Policy;
 import meridian.autoscale.policy.Signal;
+import meridian.run.ProcessSpec;
+import meridian.run.ProcessTemplate;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Draft;

@@ -2,6 +2,9 @@ package meridian.autoscale.spec;
 
 import java.time.Duration;
 import java.util.Optional;
+import meridian.run.PlainProcess;
+import meridian.run.ProcessSpec;
+import meridian.run.ProcessTemplate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;

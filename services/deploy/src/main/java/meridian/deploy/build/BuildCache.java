@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import meridian.autoscale.spec.Origin;
 import meridian.base.Disk;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
+import meridian.run.Origin;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.ServiceTargets;
-import meridian.autoscale.driver.InstanceStatus;
-import meridian.autoscale.spec.GroupName;
 import meridian.base.Address;
 import meridian.cluster.Rpc;
 import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
+import meridian.run.GroupName;
+import meridian.run.InstanceStatus;
 
 /** Observes the instances of services, and the responses that the gateways have counted for them. */
 public final class Instances {

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import meridian.autoscale.ServiceTarget;
-import meridian.autoscale.spec.GroupName;
-import meridian.autoscale.spec.InstanceSet;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.Service;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
+import meridian.run.GroupName;
+import meridian.run.InstanceSet;
 
 /** Says what each region runs at each stage of the rollout from one release to the next. */
 public record ReleaseChange(String application, Release old, Release next) {

@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.driver.Condition;
-import meridian.autoscale.driver.InstanceStatus;
-import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.component.Formats;
 import meridian.component.GatewayLoad;
 import meridian.deploy.spec.Service;
@@ -18,6 +16,8 @@ import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.deploy.state.Rollout.Stage;
 import meridian.deploy.state.Run;
+import meridian.run.InstanceStatus;
+import meridian.run.InstanceStatus.Phase;
 
 /**
  * Decides the next step of one rollout. It is deterministic, and keeps only timers and error rates, which a new leader starts again.

@@ -1,13 +1,13 @@
 package meridian.deploy.spec;
 
 import java.util.Optional;
-import meridian.autoscale.spec.ApplicationQuota;
 import meridian.component.api.Declaration;
 import meridian.component.api.Releases;
 import meridian.component.api.ResourceKind;
 import meridian.component.api.ResourceKind.NoStatus;
 import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
+import meridian.run.ApplicationQuota;
 import meridian.server.config.Fields;
 
 /** The section {@code quota} of an application file. */

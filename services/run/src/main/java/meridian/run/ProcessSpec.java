@@ -1,0 +1,215 @@
+package meridian.run;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import meridian.component.api.Declaration;
+import meridian.server.config.Description;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a user says about a process: of a service, a job or a target. A {@link ProcessTemplate} adds whose it is.
+ *
+ * <p>The keys, their parser and their stored form are all in this file, so that a new key is declared in one place.
+ */
+public record ProcessSpec(
+        List<String> command, Map<String, String> env, Health health, Limits limits, Timeouts timeouts) {
+    /** The value of {@link Limits#memoryBytes} for a process without a limit. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    public static final Kind<String> PATH = Kinds.matching("/.*", "an absolute path", "/");
+
+    private static final Kind<Double> CPUS = Kind.of("a number from 0.01, such as 1.5", "1.5", text -> {
+        double cores = Double.parseDouble(text);
+        Declaration.require(cores >= 0.01 && cores <= 10_000, "is out of range");
+        return cores;
+    });
+
+    /** Says what a process is declared as, which decides the keys that it has. */
+    public enum Role {
+        SERVICE,
+        /** It runs once, so nothing checks or drains it. */
+        JOB,
+        /** The process of an autoscaling target, which lacks the keys that only applications have. */
+        TARGET
+    }
+
+    /** @param check a path, {@code tcp} or {@code none} */
+    public record Health(String check) {
+        private static final Kind<String> CHECK =
+                Kinds.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
+
+        private static Health read(Fields fields, Role role) {
+            if (role == Role.JOB) {
+                return new Health("none");
+            }
+            String check = fields.value(
+                    "health",
+                    CHECK,
+                    "tcp",
+                    "The health check. With none an instance needs no port, and is not registered.");
+            return new Health(check);
+        }
+
+        public boolean isHttp() {
+            return check.startsWith("/");
+        }
+    }
+
+    public record Limits(long memoryBytes, Allowance sandbox) {
+        private static Limits read(Fields fields, Role role, long defaultMemoryBytes) {
+            long memoryBytes = fields.optional(
+                            "memory",
+                            Kinds.BYTES,
+                            "Its limit, which is reserved on its node. It is restarted when its processes together exceed this.")
+                    .orElse(defaultMemoryBytes);
+            Allowance sandbox = fields.group(
+                    "sandbox",
+                    Allowance::read,
+                    "What it may use besides its program, its directory, its port and $TMPDIR.");
+            if (role != Role.TARGET) {
+                Optional<Double> cpus =
+                        fields.optional("cpus", CPUS, "Its limit in cores, which is reserved on its node.");
+                sandbox = sandbox.withCpus(cpus.orElse(sandbox.cpus));
+            }
+            return new Limits(memoryBytes, sandbox);
+        }
+    }
+
+    /** @param cpus 0 for no limit */
+    public record Allowance(List<String> read, List<String> write, List<Integer> ports, double cpus, int tasks) {
+        public static final Allowance DEFAULT = Description.defaults(Allowance::read);
+
+        public Allowance withCpus(double cores) {
+            return new Allowance(read, write, ports, cores, tasks);
+        }
+
+        private static Allowance read(Fields fields) {
+            return new Allowance(
+                    fields.values("read", PATH, "Files and folders that it may read."),
+                    fields.values("write", PATH, "Files and folders that it may change."),
+                    fields.values(
+                            "ports", Kinds.number("a port", 1, 65_535), "Further TCP ports on which it may listen."),
+                    fields.optional("cpus", CPUS, "The cores that it may use, where the node has cgroups.")
+                            .orElse(0.0),
+                    fields.value(
+                            "tasks",
+                            Kinds.COUNT,
+                            "2000",
+                            "It is restarted when it exceeds this many processes and threads."));
+        }
+    }
+
+    /** @param start also limits the wait for the build and the secrets of a process */
+    public record Timeouts(Duration start, Duration drain, Duration stop) {
+        private static final Duration START = Duration.ofMinutes(2);
+
+        private static Timeouts read(Fields fields, Role role) {
+            Duration start = START;
+            Duration drain = Duration.ZERO;
+            if (role != Role.JOB) {
+                start = fields.value(
+                        "start-timeout",
+                        Kinds.PERIOD,
+                        START.toMinutes() + "m",
+                        "The time for its first successful health check.");
+                drain = fields.value(
+                        "drain-timeout", Kinds.PERIOD, "30s", "The longest wait for the gateways' requests in flight.");
+            }
+            return new Timeouts(
+                    start,
+                    drain,
+                    fields.value("stop-timeout", Kinds.PERIOD, "10s", "The time between SIGTERM and SIGKILL."));
+        }
+
+        /** They are stored in milliseconds, and a process must equal its stored copy. */
+        public Timeouts {
+            start = start.truncatedTo(ChronoUnit.MILLIS);
+            drain = drain.truncatedTo(ChronoUnit.MILLIS);
+            stop = stop.truncatedTo(ChronoUnit.MILLIS);
+        }
+    }
+
+    public static ProcessSpec read(Fields fields, Role role, long defaultMemoryBytes) {
+        return new ProcessSpec(
+                fields.values(
+                        "command",
+                        Kinds.TEXT,
+                        "The program and its arguments. $(PORT) and other variables are substituted."),
+                fields.namedValues(
+                        "env",
+                        Kinds.TEXT,
+                        "Environment variables. $(NAME) stands for a secret, or a variable that the node sets."),
+                Health.read(fields, role),
+                Limits.read(fields, role, defaultMemoryBytes),
+                Timeouts.read(fields, role));
+    }
+
+    public ProcessSpec withCommand(List<String> other) {
+        return new ProcessSpec(other, env, health, limits, timeouts);
+    }
+
+    /** Returns whether it gets a port, and is registered. */
+    public boolean listens() {
+        return !health.check.equals("none");
+    }
+
+    /**
+     * A template as JSON. Nodes of version 1.0.0 read and write it too, so it stays flat, and a new field is nullable.
+     *
+     * @param directory only that of a {@link PlainProcess} is used
+     * @param sandbox null for the defaults
+     * @param origin null for a {@link PlainProcess}
+     */
+    public record Stored(
+            List<String> command,
+            String directory,
+            Map<String, String> env,
+            @Nullable String account,
+            String service,
+            String health,
+            long memoryBytes,
+            long startTimeoutMillis,
+            long drainTimeoutMillis,
+            long stopTimeoutMillis,
+            @Nullable Allowance sandbox,
+            @Nullable Origin origin) {
+        static Stored of(ProcessTemplate template) {
+            ProcessSpec spec = template.spec();
+            return new Stored(
+                    spec.command,
+                    template instanceof PlainProcess plain ? plain.directory() : "/",
+                    spec.env,
+                    template.account(),
+                    template.service(),
+                    spec.health.check,
+                    spec.limits.memoryBytes,
+                    spec.timeouts.start.toMillis(),
+                    spec.timeouts.drain.toMillis(),
+                    spec.timeouts.stop.toMillis(),
+                    spec.limits.sandbox,
+                    template instanceof ReleaseProcess process ? process.origin() : null);
+        }
+
+        ProcessTemplate template() {
+            ProcessSpec spec = new ProcessSpec(
+                    command,
+                    env,
+                    new Health(health),
+                    new Limits(memoryBytes, Objects.requireNonNullElse(sandbox, Allowance.DEFAULT)),
+                    new Timeouts(
+                            Duration.ofMillis(startTimeoutMillis),
+                            Duration.ofMillis(drainTimeoutMillis),
+                            Duration.ofMillis(stopTimeoutMillis)));
+            return origin == null
+                    ? new PlainProcess(spec, service, account, directory)
+                    : new ReleaseProcess(spec, service, Objects.requireNonNull(account), origin);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package meridian.run;
+
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Gives the processes of applications their builds and secrets. Methods may block. */
+public interface ReleaseInputs {
+    /** Returns the folder of a build on this node, which is fetched if necessary. Without a build, it is the configured folder. */
+    Path folder(Origin origin) throws InterruptedException;
+
+    /** Returns the values of its secrets, by name. */
+    Map<String, String> secrets(Origin origin);
+
+    /** Returns whether the token with this id is about to be revoked, so that a new process needs another. */
+    boolean isRetired(String application, String token);
+}

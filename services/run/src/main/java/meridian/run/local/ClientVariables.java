@@ -1,0 +1,183 @@
+package meridian.run.local;
+
+import static meridian.server.Refusal.Code.REFUSED;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.access.Access;
+import meridian.access.AccessChange;
+import meridian.access.ApiToken;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.command.PasswordSource;
+import meridian.command.Remote;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.component.NodeContext;
+import meridian.component.NodeReport;
+import meridian.component.api.Releases;
+import meridian.run.ProcessRuntime;
+import meridian.run.ReleaseInputs;
+import meridian.server.Refusal;
+import meridian.server.TlsFiles;
+
+/**
+ * What {@code meridian env} prints, for the instances on this node. Those of one user share a token, so that an instance can
+ * restart while the node has no quorum.
+ */
+final class ClientVariables {
+
+    /** The token of a node that is gone expires after this time. It is long, since a renewal needs a majority. */
+    private static final Duration TOKEN_LIFETIME = Duration.ofDays(7);
+
+    private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
+
+    private final NodeContext node;
+    private final String title;
+    private final Map<String, ApiToken.Issued> tokens = new HashMap<>();
+
+    /** Has the ids of replaced tokens, which older processes use until the leader revokes them. */
+    private final Set<String> retired = new HashSet<>();
+
+    ClientVariables(NodeContext node) {
+        this.node = node;
+        this.title = ProcessRuntime.TOKEN_TITLE + node.cluster().self().node().name();
+    }
+
+    /** @param folder of the instance, for the files that the variables name */
+    Map<String, String> of(String user, Path folder) {
+        NodeReport report = node.report();
+        List<NodeReport.Port> ports = report.ports();
+        Optional<ClientProtocol.Login> login = login(user);
+        Map<String, String> variables = new HashMap<>();
+        Optional<TrustFiles> trust = Optional.of(folder)
+                .filter(_ -> ports.stream().anyMatch(NodeReport.Port::tls))
+                .map(this::writeTrustFiles);
+        trust.ifPresent(files -> variables.putAll(files.variables()));
+        for (Component<?> component : report.components()) {
+            ports.stream()
+                    .filter(port -> port.component().equals(component.name()))
+                    .map(port -> new ClientProtocol.Target(
+                            List.of(reachable(Address.parse(port.listen()))),
+                            trust.filter(_ -> port.tls())
+                                    .map(files -> new Remote.ClientTls(files.authorities(), null, null)),
+                            login,
+                            Releases.applicationOf(user)))
+                    .forEach(target ->
+                            variables.putAll(component.protocol().orElseThrow().environment(target)));
+        }
+        login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
+        return variables;
+    }
+
+    /** Returns the names of the variables that have a credential once access control is on. */
+    Set<String> namesOfCredentials() {
+        Set<String> names = new HashSet<>(Set.of(PasswordSource.TOKEN));
+        for (Component<?> component : node.report().components()) {
+            component.protocol().ifPresent(protocol -> names.addAll(protocol.credentialVariables()));
+        }
+        return names;
+    }
+
+    /** Returns the names of the credentials among a process's variables. It has none while access control is off. */
+    Set<String> namesOfCredentialsIn(Map<String, String> variables) {
+        return variables.containsKey(PasswordSource.TOKEN) ? namesOfCredentials() : Set.of();
+    }
+
+    /** Returns the token, and the keys that are derived from it. Without a token those are placeholders. */
+    static Stream<String> credentialsIn(Map<String, String> variables) {
+        return variables.entrySet().stream()
+                .filter(each -> variables.containsKey(PasswordSource.TOKEN)
+                        && each.getKey().matches(".*(TOKEN|SECRET|PASSWORD).*"))
+                .map(Map.Entry::getValue);
+    }
+
+    /** False once their token is revoked, or access control is switched on or off. */
+    boolean areValid(Map<String, String> variables) {
+        String token = variables.get(PasswordSource.TOKEN);
+        return token == null
+                ? !node.access().state().enabled()
+                : node.access().userOf(token).isPresent();
+    }
+
+    /** The node's certificate names its host, but need not name the loopback address. */
+    private Address reachable(Address address) {
+        return address.isWildcard() ? new Address(node.locality().host(), address.port()) : address;
+    }
+
+    private TrustFiles writeTrustFiles(Path folder) {
+        Path authorities = node.settings()
+                .peerTls()
+                .flatMap(TlsFiles::authorities)
+                .orElseThrow(() ->
+                        new Refusal(REFUSED, "process.account needs peer.tls on a node whose client ports have TLS"));
+        return TrustFiles.write(
+                folder,
+                Bytes.wrap(node.environment().disk().read(authorities)),
+                node.environment().disk());
+    }
+
+    private synchronized Optional<ClientProtocol.Login> login(String user) {
+        Access access = node.access().state();
+        if (!access.enabled()) {
+            return Optional.empty();
+        }
+        Refusal.unless(access.user(user).isPresent(), REFUSED, "there is no user " + user);
+        tokens.values().removeIf(issued -> access.token(issued.token().id()).isEmpty());
+        ApiToken.Issued last = tokens.get(user);
+        if (last != null
+                && (isRetired(last.token())
+                        || node.access().userOf(last.secret()).isEmpty())) {
+            retired.add(last.token().id());
+            tokens.remove(user);
+        }
+        return Optional.of(new ClientProtocol.Login(
+                user, tokens.computeIfAbsent(user, this::createToken).secret()));
+    }
+
+    private boolean isRetired(ApiToken token) {
+        Optional<String> application = Releases.applicationOf(token.user());
+        Optional<ReleaseInputs> releases = node.services().find(ReleaseInputs.class);
+        return application.isPresent()
+                && releases.isPresent()
+                && releases.get().isRetired(application.get(), token.id());
+    }
+
+    private ApiToken.Issued createToken(String user) {
+        return node.state().await(node.store().accounts().createToken(user, title, TOKEN_LIFETIME));
+    }
+
+    /** Renews this node's tokens of these users. Revokes those of other users, and those from before its restart. */
+    synchronized void retain(Supplier<Set<String>> users) {
+        tokens.keySet().retainAll(users.get());
+        Set<String> used =
+                tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
+        Access access = node.access().state();
+        retired.removeIf(id -> access.token(id).isEmpty());
+        long expiry = node.environment().clock().unixMillis() + TOKEN_LIFETIME.toMillis();
+        for (Access.Token token : access.tokens().values()) {
+            ApiToken content = token.content();
+            if (!content.title().equals(title) || retired.contains(content.id())) {
+                continue;
+            }
+            if (!used.contains(content.id())) {
+                change(new AccessChange.RevokeToken(content.id()));
+            } else if (content.expiresMillis() < expiry - RENEWAL_INTERVAL.toMillis()) {
+                change(new AccessChange.RenewToken(content.id(), expiry));
+            }
+        }
+    }
+
+    private void change(AccessChange change) {
+        node.state().await(node.store().accounts().change(change));
+    }
+}

@@ -1,0 +1,317 @@
+package meridian.run.local;
+
+import static meridian.server.Refusal.Code.REFUSED;
+
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.base.Ticker;
+import meridian.component.ServiceDirectory;
+import meridian.run.InstanceStatus;
+import meridian.run.InstanceStatus.Phase;
+import meridian.run.ProcessSpec;
+import meridian.run.ProcessTemplate;
+import meridian.run.ReleaseProcess;
+import meridian.server.Refusal;
+import meridian.server.Supervisor;
+import meridian.server.Tasks;
+import meridian.server.probe.ProbeConnection;
+import meridian.server.probe.ProbeRequest;
+import meridian.server.sandbox.Sandbox;
+import org.jspecify.annotations.Nullable;
+
+/** One instance on this node: its health checks, its restarts and its drain. */
+final class ManagedProcess implements Supervisor.Program {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration START_POLL_MIN = Duration.ofMillis(100);
+    private static final Duration START_POLL_MAX = Duration.ofMillis(500);
+
+    /** The pause between the checks of a starting instance is this part of its age. */
+    private static final int START_POLLS_PER_AGE = 10;
+
+    private static final Duration DRAIN_POLL = Duration.ofMillis(500);
+    private static final int UNHEALTHY_CHECKS = 3;
+    private static final int RESTART_CHECKS = 10;
+
+    /** After so many passed checks its earlier failures no longer count. */
+    private static final int STABLE_CHECKS = 30;
+
+    final String target;
+    final String id;
+    final ProcessTemplate template;
+    private final ProcessSpec spec;
+    private final Agent agent;
+    private final Ticker ticker;
+    private final CompletableFuture<Supervisor> supervisor = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private final AtomicBoolean stopping = new AtomicBoolean();
+    private final AtomicInteger restarts = new AtomicInteger();
+    private final AtomicInteger recentFailures = new AtomicInteger();
+    private volatile Phase phase = Phase.STARTING;
+    private volatile int port;
+    private volatile Optional<Launch> launch = Optional.empty();
+    private volatile String error = "";
+    private volatile Optional<Run> run = Optional.empty();
+
+    ManagedProcess(Agent agent, String target, String id, ProcessTemplate template) {
+        this.agent = agent;
+        this.target = target;
+        this.id = id;
+        this.template = template;
+        this.spec = template.spec();
+        this.ticker = agent.node.environment().ticker();
+    }
+
+    void start() {
+        supervisor.complete(Supervisor.start(
+                new Supervisor.Settings(id, spec.limits().memoryBytes(), CHECK_INTERVAL),
+                this,
+                agent.node.environment(),
+                agent.node.sandboxes()));
+    }
+
+    @Override
+    public List<String> command(Sandbox sandbox) throws InterruptedException {
+        enter(Phase.STARTING);
+        port = agent.assignPort(id);
+        launch = Optional.of(new Launch(agent, target, id, template, port, sandbox, this::log));
+        return spec.command();
+    }
+
+    @Override
+    public ProcessBuilder builder(List<String> command) {
+        return launch.orElseThrow().builder(Optional.empty());
+    }
+
+    @Override
+    public Duration lastLinesTimeout() {
+        return Launch.LAST_LINES_TIMEOUT;
+    }
+
+    @Override
+    public String redact(String line) {
+        return launch.map(each -> each.redact(line)).orElse(line);
+    }
+
+    @Override
+    public Supervisor.Instance awaitReady(Process process) throws InterruptedException {
+        launch.orElseThrow().started();
+        Run started = new Run(process);
+        run = Optional.of(started);
+        log("-- started with pid " + process.pid());
+        try {
+            started.awaitHealthy();
+            return started;
+        } catch (InterruptedException | RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean log(String line) {
+        agent.logs().write(target, id, template, line);
+        return false;
+    }
+
+    @Override
+    public boolean failed(Supervisor.Exit exit) {
+        error = exit.message();
+        restarts.incrementAndGet();
+        recentFailures.incrementAndGet();
+        enter(Phase.BACK_OFF);
+        log("-- " + exit.message());
+        agent.deregister(port);
+        return !stopping.get();
+    }
+
+    private void enter(Phase next) {
+        if (phase != next) {
+            phase = next;
+            agent.changed();
+        }
+    }
+
+    Phase phase() {
+        return stopped.isDone() ? Phase.STOPPED : stopping.get() ? Phase.DRAINING : phase;
+    }
+
+    Optional<ServiceDirectory.Registration> registration() {
+        return Optional.of(new ServiceDirectory.Registration(id, template.service(), port))
+                .filter(_ -> spec.listens() && phase() == Phase.READY);
+    }
+
+    /** @param unregistered present while it waits for the registry, with the last error if there was one */
+    InstanceStatus status(String node, boolean withCpu, Optional<String> unregistered) {
+        Phase now = unregistered.isPresent() ? Phase.STARTING : phase();
+        Optional<Run> alive = run.filter(each -> each.process.isAlive());
+        return new InstanceStatus(
+                id,
+                node,
+                now,
+                spec.listens() ? port : 0,
+                alive.map(each -> each.process.pid()).orElse(0L),
+                restarts.get(),
+                alive.filter(_ -> withCpu && now == Phase.READY)
+                        .map(Run::cpuPercent)
+                        .orElse(null),
+                recentFailures.get() > 1 ? error : unregistered.orElse(""),
+                template instanceof ReleaseProcess process ? process.origin().release() : null,
+                spec.listens() && port > 0 ? agent.address(port).toString() : null);
+    }
+
+    /** Deregisters it, waits for the gateways' requests, and terminates it. */
+    CompletableFuture<?> stop() {
+        if (stopping.compareAndSet(false, true)) {
+            agent.changed();
+            Tasks.run(() -> {
+                try {
+                    drain();
+                } finally {
+                    supervisor.join().close();
+                    run.ifPresent(Run::awaitExit);
+                    log("-- stopped");
+                    stopped.complete(true);
+                    agent.changed();
+                }
+            });
+        }
+        return stopped;
+    }
+
+    private void drain() {
+        long begun = ticker.nanos();
+        boolean used = spec.listens();
+        agent.deregister(port);
+        while (used
+                && run.filter(each -> each.process.isAlive()).isPresent()
+                && ticker.since(begun).toMillis() < spec.timeouts().drain().toMillis()) {
+            LockSupport.parkNanos(DRAIN_POLL.toNanos());
+            used = agent.isInUse(port);
+        }
+    }
+
+    /** Leaves it to the {@link Launch}'s wrapper, as if the node had died. */
+    void abandon() {
+        run.ifPresent(last -> last.process.destroy());
+    }
+
+    /** Tracks the process of one start of the command. */
+    private final class Run implements Supervisor.Instance {
+        private final Process process;
+        private int passed;
+        private int failed;
+        private long cpuNanos = -1;
+        private long sampled;
+        private @Nullable Double cpuPercent;
+
+        Run(Process process) {
+            this.process = process;
+        }
+
+        /**
+         * Waits for the first passed health check. It also returns if the process has exited, which the supervisor then
+         * reports.
+         */
+        void awaitHealthy() throws InterruptedException {
+            long begun = ticker.nanos();
+            while (!process.waitFor(spec.listens() ? startPause(ticker.since(begun)) : CHECK_INTERVAL)) {
+                Optional<String> failure = check();
+                if (failure.isEmpty()) {
+                    enter(Phase.READY);
+                    return;
+                }
+                if (ticker.since(begun).toMillis() > spec.timeouts().start().toMillis()) {
+                    throw new Refusal(REFUSED, "it passed no health check within start-timeout: " + failure.get());
+                }
+            }
+        }
+
+        private static Duration startPause(Duration age) {
+            return Duration.ofMillis(Math.clamp(
+                    age.toMillis() / START_POLLS_PER_AGE, START_POLL_MIN.toMillis(), START_POLL_MAX.toMillis()));
+        }
+
+        private Optional<String> check() {
+            if (!spec.listens()) {
+                return Optional.empty();
+            }
+            Address address = agent.address(port);
+            try (ProbeConnection connection = new ProbeConnection(address, CHECK_TIMEOUT, ticker)) {
+                int status = !spec.health().isHttp()
+                        ? HttpURLConnection.HTTP_OK
+                        : new ProbeRequest(
+                                        HttpMethod.GET,
+                                        spec.health().check(),
+                                        address.toString(),
+                                        EmptyHttpHeaders.INSTANCE,
+                                        Bytes.EMPTY,
+                                        0)
+                                .request(connection)
+                                .status();
+                return Optional.of("status " + status).filter(_ -> status >= HttpURLConnection.HTTP_BAD_REQUEST);
+            } catch (IOException e) {
+                return Optional.of(address + ": " + e.getMessage());
+            }
+        }
+
+        @Override
+        public boolean poll() {
+            Refusal.unless(launch.orElseThrow().hasValidCredentials(), REFUSED, "it needs new credentials");
+            Optional<String> failure = check();
+            failed = failure.isPresent() ? failed + 1 : 0;
+            if (failed == RESTART_CHECKS) {
+                throw new Refusal(REFUSED, "it failed " + failed + " health checks: " + failure.orElseThrow());
+            }
+            if (failed == 0 && ++passed == STABLE_CHECKS) {
+                recentFailures.set(0);
+            }
+            enter(failed < UNHEALTHY_CHECKS ? Phase.READY : Phase.UNHEALTHY);
+            return failed == 0;
+        }
+
+        /**
+         * Returns the processor use of the process and its descendants since the previous sample, or null for the first
+         * one.
+         */
+        synchronized @Nullable Double cpuPercent() {
+            long now = ticker.nanos();
+            if (cpuNanos < 0 || now - sampled >= CHECK_INTERVAL.toNanos()) {
+                long total = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                        .flatMap(each -> each.info().totalCpuDuration().stream())
+                        .mapToLong(Duration::toNanos)
+                        .sum();
+                // The total falls when a descendant exits.
+                if (cpuNanos >= 0 && total >= cpuNanos) {
+                    cpuPercent = 100.0 * (total - cpuNanos) / (now - sampled);
+                }
+                cpuNanos = total;
+                sampled = now;
+            }
+            return cpuPercent;
+        }
+
+        void awaitExit() {
+            Supervisor.awaitExit(process, spec.timeouts().stop());
+        }
+
+        @Override
+        public void close() {
+            enter(Phase.BACK_OFF);
+            process.toHandle().destroy();
+            awaitExit();
+        }
+    }
+}

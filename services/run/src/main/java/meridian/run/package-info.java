@@ -1,0 +1,5 @@
+/** What a process is, and the interface that starts, stops and observes processes. */
+@NullMarked
+package meridian.run;
+
+import org.jspecify.annotations.NullMarked;
