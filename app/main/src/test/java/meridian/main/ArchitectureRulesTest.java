@@ -92,6 +92,10 @@ class ArchitectureRulesTest {
                         "only patches use internals",
                         ArchitectureRules.ONLY_PATCHES_USE_INTERNALS,
                         RuleViolations.Patches.class),
+                rule(
+                        "only its host knows the local runtime",
+                        ArchitectureRules.ONLY_ITS_HOST_KNOWS_THE_LOCAL_RUNTIME,
+                        RuleViolations.KnowsLocalRuntime.class),
                 rule("no sleep", ArchitectureRules.NO_SLEEP, RuleViolations.Sleeps.class),
                 rule("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
                 rule("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),

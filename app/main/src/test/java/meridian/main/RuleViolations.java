@@ -8,6 +8,7 @@ import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import meridian.run.local.LocalRuntime;
 import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -22,6 +23,12 @@ final class RuleViolations {
     static final class KnowsRatis {
         RaftPeerId peer() {
             return RaftPeerId.valueOf("n1");
+        }
+    }
+
+    static final class KnowsLocalRuntime {
+        void close(LocalRuntime runtime) {
+            runtime.close();
         }
     }
 
