@@ -42,7 +42,7 @@ final class ResidencyCommand extends RemoteCommand {
         List<ResidencyReport> reports = List.of(ResidencyReport.CALL.send(cluster));
         List<List<String>> rows = new ArrayList<>(List.of(List.of("RESOURCE", "RESIDENCY", "STORED IN", "COMPLIES")));
         reports.forEach(each -> rows.add(List.of(
-                each.resource(),
+                each.resource().toString(),
                 each.residency().describe() + (each.residency().strict() ? " (strict)" : ""),
                 each.storedIn().isEmpty() ? "-" : String.join(", ", each.storedIn()),
                 Kind.written(each.complies()) + (each.reason().isEmpty() ? "" : ": " + each.reason()))));

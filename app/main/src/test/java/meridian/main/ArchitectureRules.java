@@ -475,6 +475,30 @@ final class ArchitectureRules {
                             .anyMatch(call ->
                                     call.getTarget().getFullName().startsWith("meridian.server.Tasks.report(")))));
 
+    /** A type that is made from a text where it is needed could be misspelled, and its ids would then match nothing. */
+    static final ArchRule RESOURCE_TYPES_ARE_DECLARED = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(named("meridian.cluster.ResourceId", "meridian.component.api.ResourceKind"))))
+            .should()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "creates a ResourceType that is no constant",
+                    access -> access.getTarget().getFullName().startsWith("meridian.cluster.ResourceType.<init>")
+                            && !access.getOrigin().getName().equals("<clinit>")));
+
+    /** Only these classes read ids that were stored, or that a user has written. Others get them from a type. */
+    static final ArchRule RESOURCE_IDS_ARE_NOT_CONCATENATED = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(named(
+                            "meridian.cluster.Residencies",
+                            "meridian.component.api.ResidencyKeys",
+                            "meridian.spaces.Restriction",
+                            "meridian.files.BucketSource",
+                            "meridian.files.meta.BodyPart"))))
+            .should()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "parses an id",
+                    access -> access.getTarget().getFullName().startsWith("meridian.cluster.ResourceId.parse(")));
+
     static final ArchRule NO_STATIC_STATE = noFields()
             .that()
             .areDeclaredInClassesThat(resideInAPackage("meridian.."))

@@ -96,6 +96,14 @@ class ArchitectureRulesTest {
                         "only its host knows the local runtime",
                         ArchitectureRules.ONLY_ITS_HOST_KNOWS_THE_LOCAL_RUNTIME,
                         RuleViolations.KnowsLocalRuntime.class),
+                rule(
+                        "resource types are declared",
+                        ArchitectureRules.RESOURCE_TYPES_ARE_DECLARED,
+                        RuleViolations.MakesIds.class),
+                rule(
+                        "resource ids are not concatenated",
+                        ArchitectureRules.RESOURCE_IDS_ARE_NOT_CONCATENATED,
+                        RuleViolations.MakesIds.class),
                 rule("no sleep", ArchitectureRules.NO_SLEEP, RuleViolations.Sleeps.class),
                 rule("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
                 rule("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.base.Machine;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.component.Component;
 import meridian.component.PortSpec;
 import meridian.component.api.ResourceKind;
@@ -113,7 +113,7 @@ class DeclarationsTest {
         kinds.forEach(kind -> declared.add(kind.section()));
         Components.ALL.forEach(component -> declared.addAll(component.resourceKinds()));
 
-        assertThat(ResidencyTable.KINDS)
+        assertThat(ResourceType.WITH_RESIDENCY.stream().map(ResourceType::word))
                 .containsAll(kinds.stream()
                         .filter(ResourceKind::hasResidency)
                         .map(ResourceKind::section)

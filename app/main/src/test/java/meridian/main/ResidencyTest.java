@@ -13,6 +13,7 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.cache.cli.RespClient;
 import meridian.cli.local.ClusterPlan;
+import meridian.cluster.ResourceType;
 import meridian.component.StoredTexts;
 import meridian.store.Outbox;
 import meridian.terminal.ClusterCommands;
@@ -106,7 +107,7 @@ class ResidencyTest {
     void the_arguments_of_a_run_stay_in_its_regions_and_are_deleted_with_the_application() {
         try (TestCluster cluster = start("autoscale: {process: {enabled: true}}")) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            StoredTexts texts = new StoredTexts(cluster.node(0), "applications/shop");
+            StoredTexts texts = new StoredTexts(cluster.node(0), ResourceType.APPLICATION.id("shop"));
             commands.done(
                     "apply " + file("{name: shop, survive: none, residency: eu, jobs: {report: {command: [id]}}}"));
 

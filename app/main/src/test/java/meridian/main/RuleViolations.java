@@ -8,6 +8,8 @@ import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.run.local.LocalRuntime;
 import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.TopicPartition;
@@ -105,4 +107,10 @@ final class RuleViolations {
     }
 
     record KnowsEngines(TopicPartition kafka, LuaValue lua, SpanKind openTelemetry) {}
+
+    static final class MakesIds {
+        boolean isSame(String name) {
+            return new ResourceType("topic").id(name).equals(ResourceId.parse("topic/" + name));
+        }
+    }
 }

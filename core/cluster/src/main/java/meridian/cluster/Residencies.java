@@ -6,7 +6,9 @@ import static meridian.server.Refusal.Code.UNAVAILABLE;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import meridian.base.Clock;
@@ -40,12 +42,16 @@ public final class Residencies implements AutoCloseable {
         this.unwatch = state.watch("", this::refresh);
     }
 
-    private JsonRow<ResidencyTable.Entry> row(String id) {
-        return new JsonRow<>(state, id, ResidencyTable.Entry.class);
+    private JsonRow<ResidencyTable.Entry> row(ResourceId id) {
+        return new JsonRow<>(state, id.toString(), ResidencyTable.Entry.class);
     }
 
     private synchronized void refresh() {
-        ResidencyTable next = new ResidencyTable(row("").below());
+        Map<ResourceId, ResidencyTable.Entry> entries = new TreeMap<>();
+        new JsonRow<>(state, "", ResidencyTable.Entry.class)
+                .below()
+                .forEach((key, entry) -> entries.put(ResourceId.parse(key), entry));
+        ResidencyTable next = new ResidencyTable(entries);
         if (!next.equals(table)) {
             table = next;
             listeners.forEach(Runnable::run);
@@ -62,7 +68,7 @@ public final class Residencies implements AutoCloseable {
         return table;
     }
 
-    public Residency of(String id) {
+    public Residency of(ResourceId id) {
         return table.of(id);
     }
 
@@ -72,12 +78,12 @@ public final class Residencies implements AutoCloseable {
     }
 
     /** Returns whether this node may store the resource's content. */
-    public boolean allowsHere(String id) {
+    public boolean allowsHere(ResourceId id) {
         return of(id).allows(cluster.self());
     }
 
     /** Returns why this node must not pass the resource's content to or from a client. */
-    public Optional<String> strictRefusal(String id) {
+    public Optional<String> strictRefusal(ResourceId id) {
         Residency residency = of(id);
         return residency.strict() && !residency.allows(cluster.self())
                 ? Optional.of("The residency of " + table.ownerOf(id) + " is strict: use a node in "
@@ -86,7 +92,7 @@ public final class Residencies implements AutoCloseable {
     }
 
     /** Throws the {@link #strictRefusal}, if there is one. */
-    public void requireServable(String id) {
+    public void requireServable(ResourceId id) {
         strictRefusal(id).ifPresent(reason -> {
             throw new Refusal(REFUSED, reason);
         });
@@ -95,13 +101,13 @@ public final class Residencies implements AutoCloseable {
     /**
      * Returns the text for a response to a client, or else the {@link #strictRefusal}. The result must not be stored.
      */
-    public String show(String id, ApplicationText text) {
+    public String show(ResourceId id, ApplicationText text) {
         return text.isEmpty() ? "" : strictRefusal(id).orElseGet(text::reveal);
     }
 
     /** Returns what this node's logs may say about a request: its key or object name, or only the resource if those must not be stored here. */
-    public String loggable(String id, String detail) {
-        return allowsHere(id) ? detail : table.ownerOf(id);
+    public String loggable(ResourceId id, String detail) {
+        return allowsHere(id) ? detail : table.ownerOf(id).toString();
     }
 
     /** Returns the nearest live node that a residency allows, for work that stores content. */
@@ -119,7 +125,7 @@ public final class Residencies implements AutoCloseable {
      *
      * @param hasContent whether the resource exists already
      */
-    public void set(String id, Residency residency, List<String> parts, boolean hasContent) {
+    public void set(ResourceId id, Residency residency, List<ResourceId> parts, boolean hasContent) {
         catchUp();
         if (residency.equals(of(id))) {
             return;
@@ -131,13 +137,13 @@ public final class Residencies implements AutoCloseable {
     }
 
     /** Deletes the entry of a resource that has been deleted. The nodes still erase what its last change has left on them. */
-    public void delete(String id) {
+    public void delete(ResourceId id) {
         ResidencyTable.Entry entry = table.entries().get(id);
         if (entry == null) {
             return;
         }
         JsonRow<ResidencyTable.Entry> deleted =
-                row(ResidencyTable.DELETED + entry.residency().describe());
+                row(ResidencyTable.DELETED.id(entry.residency().describe()));
         change(txn -> {
             row(id).delete(txn);
             if (entry.movedMillis()

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param strict whether a node in another region refuses clients instead of forwarding their requests
  * @param exports the ids of less restricted resources that the content may flow into; one that ends with {@code *} is a prefix
  */
-public record Residency(List<String> regions, boolean strict, List<String> exports) {
+public record Residency(List<String> regions, boolean strict, List<ResourceId> exports) {
     public static final Residency ANYWHERE = in(List.of());
 
     public Residency {

@@ -3,59 +3,32 @@ package meridian.cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The residencies of all resources that have or have had one, by ids such as {@code topics/orders}. It is immutable. */
-public record ResidencyTable(Map<String, Entry> entries) {
+public record ResidencyTable(Map<ResourceId, Entry> entries) {
     public static final ResidencyTable EMPTY = new ResidencyTable(Map.of());
 
-    /** The id of an application begins with this. It stands for its cache keys, secrets, builds, logs and telemetry. */
-    public static final String APPLICATIONS = "applications/";
-
     /** Stands for content that belongs to no resource, and so cannot have a residency. No export can name it. */
-    public static final String WHOLE_CLUSTER = "the whole cluster";
+    public static final ResourceId WHOLE_CLUSTER = ResourceType.NONE.id("the whole cluster");
+
+    /** An id of this type is no resource, but keeps the time of the last move of deleted ones. */
+    static final ResourceType DELETED = new ResourceType("deleted");
 
     /**
-     * The kinds with which an id can begin. A misspelled id would otherwise be allowed everywhere. They are listed
-     * here, because an id may name a resource of a component that this process does not run; {@code DeclarationsTest}
-     * compares them with what the components declare.
-     */
-    public static final Set<String> KINDS = Set.of(
-            "applications",
-            "buckets",
-            "cache",
-            "connections",
-            "databases",
-            "endpoints",
-            "flink",
-            "models",
-            "pipelines",
-            "queues",
-            "service",
-            "spaces",
-            "subject",
-            "topics");
-
-    /** An id with this prefix is no resource, but keeps the time of the last move of deleted ones. */
-    static final String DELETED = "deleted/";
-
-    /**
-     * @param parts further ids that have this residency; one that ends with {@code *} is a prefix
+     * @param parts further ids that have this residency, which may be {@link ResourceType#prefix prefixes}
      * @param movedMillis when its regions last changed while it may have had content; 0 if they never did. It grows with each such change in the table
      */
-    public record Entry(Residency residency, List<String> parts, long movedMillis) {}
+    public record Entry(Residency residency, List<ResourceId> parts, long movedMillis) {}
 
-    private static boolean matchesAny(List<String> patterns, String id) {
-        return patterns.stream()
-                .anyMatch(
-                        each -> each.endsWith("*") ? id.regionMatches(0, each, 0, each.length() - 1) : id.equals(each));
+    private static boolean matchesAny(List<ResourceId> patterns, ResourceId id) {
+        return patterns.stream().anyMatch(each -> each.covers(id));
     }
 
     /** Returns the id of the resource that this one is a part of, or else the id itself. */
-    public String ownerOf(String id) {
-        for (Map.Entry<String, Entry> each : entries.entrySet()) {
+    public ResourceId ownerOf(ResourceId id) {
+        for (Map.Entry<ResourceId, Entry> each : entries.entrySet()) {
             if (matchesAny(each.getValue().parts, id)) {
                 return each.getKey();
             }
@@ -63,40 +36,43 @@ public record ResidencyTable(Map<String, Entry> entries) {
         return id;
     }
 
-    /** Returns nothing for a resource that never had a residency, and fails for an id of an unknown kind. */
-    public Optional<Entry> find(String id) {
+    /** Returns nothing for a resource that never had a residency, and fails for an id of another type than those {@link ResourceType#WITH_RESIDENCY with residencies}. */
+    public Optional<Entry> find(ResourceId id) {
         Entry entry = entries.get(ownerOf(id));
         if (entry == null && !isKnown(id)) {
             // The rest of the id may be a client's key, which must not reach the log.
             throw new UnsupportedOperationException(
-                    "No component declares resources of the kind \"" + kindOf(id) + "\".");
+                    "No component declares resources of the kind \"" + id.type().word() + "\".");
         }
         return Optional.ofNullable(entry);
     }
 
-    private static boolean isKnown(String id) {
-        return KINDS.contains(kindOf(id)) || id.equals(WHOLE_CLUSTER) || id.startsWith(DELETED);
+    private static boolean isKnown(ResourceId id) {
+        return ResourceType.WITH_RESIDENCY.contains(id.type()) || id.equals(WHOLE_CLUSTER) || id.is(DELETED);
     }
 
-    private static String kindOf(String id) {
-        return id.substring(0, Math.max(0, id.indexOf('/')));
-    }
-
-    public Residency of(String id) {
+    public Residency of(ResourceId id) {
         return find(id).map(Entry::residency).orElse(Residency.ANYWHERE);
     }
 
-    /** Returns the names of the restricted resources whose ids have this prefix. */
-    public List<String> restricted(String prefix) {
+    /** Returns the resources that are restricted to some regions, in order. */
+    public List<ResourceId> restricted() {
         return entries.keySet().stream()
-                .filter(id -> id.startsWith(prefix) && !id.startsWith(DELETED) && of(id).restricts())
-                .map(id -> id.substring(prefix.length()))
+                .filter(id -> !id.is(DELETED) && of(id).restricts())
                 .sorted()
                 .toList();
     }
 
+    /** Returns the names of the restricted resources of a type. */
+    public List<String> restricted(ResourceType type) {
+        return restricted().stream()
+                .filter(id -> id.is(type))
+                .map(ResourceId::name)
+                .toList();
+    }
+
     public boolean restrictsAny() {
-        return !entries.isEmpty() && !restricted("").isEmpty();
+        return !entries.isEmpty() && !restricted().isEmpty();
     }
 
     /** Returns when content last had to move, or 0. */
@@ -118,14 +94,14 @@ public record ResidencyTable(Map<String, Entry> entries) {
     }
 
     /** Returns the table as it would be after a change. */
-    public ResidencyTable with(String id, Residency residency, List<String> parts) {
-        Map<String, Entry> next = new TreeMap<>(entries);
+    public ResidencyTable with(ResourceId id, Residency residency, List<ResourceId> parts) {
+        Map<ResourceId, Entry> next = new TreeMap<>(entries);
         next.put(id, new Entry(residency, parts, 0));
         return new ResidencyTable(next);
     }
 
     /** Returns why content may not be copied from one resource into another. */
-    public Optional<String> exportRefusal(String from, String to) {
+    public Optional<String> exportRefusal(ResourceId from, ResourceId to) {
         Residency source = of(from);
         return of(to).isWithin(source) || matchesAny(source.exports(), to)
                 ? Optional.empty()

@@ -1,5 +1,8 @@
 package meridian.cluster;
 
+import static meridian.cluster.ResourceType.BUCKET;
+import static meridian.cluster.ResourceType.PIPELINE;
+import static meridian.cluster.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,34 +15,39 @@ class ResidencyTableTest {
     private static final Residency WEST = Residency.in(List.of("west"));
 
     private final ResidencyTable table = ResidencyTable.EMPTY
-            .with("topics/wide", EUROPE, List.of())
-            .with("pipelines/sums", WEST, List.of("topics/sums.*"))
-            .with("topics/shared", new Residency(List.of("west"), false, List.of("buckets/public-*")), List.of());
+            .with(TOPIC.id("wide"), EUROPE, List.of())
+            .with(PIPELINE.id("sums"), WEST, List.of(TOPIC.prefix("sums.")))
+            .with(
+                    TOPIC.id("shared"),
+                    new Residency(List.of("west"), false, List.of(BUCKET.prefix("public-"))),
+                    List.of());
 
     @Test
     void a_part_has_the_residency_of_its_owner() {
-        assertThat(table.of("topics/sums.rejects")).isEqualTo(WEST);
-        assertThat(table.of("topics/sums")).isEqualTo(Residency.ANYWHERE);
+        assertThat(table.of(TOPIC.id("sums.rejects"))).isEqualTo(WEST);
+        assertThat(table.of(TOPIC.id("sums"))).isEqualTo(Residency.ANYWHERE);
     }
 
     @Test
     void an_id_of_an_unknown_kind_fails_instead_of_being_allowed_everywhere() {
-        for (String id : List.of("topic/wide", "wide", "")) {
+        for (String text : List.of("topic/wide", "wide", "")) {
+            ResourceId id = ResourceId.parse(text);
             assertThatThrownBy(() -> table.of(id)).hasMessageContaining("No component declares");
-            assertThatThrownBy(() -> table.exportRefusal(id, "topics/open"))
+            assertThatThrownBy(() -> table.exportRefusal(id, TOPIC.id("open")))
                     .hasMessageContaining("No component declares");
         }
     }
 
     @Test
     void content_flows_only_into_what_is_at_least_as_restricted_or_is_listed() {
-        assertThat(table.exportRefusal("topics/wide", "pipelines/sums")).isEmpty();
-        assertThat(table.exportRefusal("topics/open", "topics/wide")).isEmpty();
-        assertThat(table.exportRefusal("topics/shared", "buckets/public-sums")).isEmpty();
+        assertThat(table.exportRefusal(TOPIC.id("wide"), PIPELINE.id("sums"))).isEmpty();
+        assertThat(table.exportRefusal(TOPIC.id("open"), TOPIC.id("wide"))).isEmpty();
+        assertThat(table.exportRefusal(TOPIC.id("shared"), BUCKET.id("public-sums")))
+                .isEmpty();
 
-        assertThat(table.exportRefusal("pipelines/sums", "topics/wide")).isPresent();
-        assertThat(table.exportRefusal("topics/wide", "topics/open")).isPresent();
-        assertThat(table.exportRefusal("topics/shared", "buckets/other")).isPresent();
+        assertThat(table.exportRefusal(PIPELINE.id("sums"), TOPIC.id("wide"))).isPresent();
+        assertThat(table.exportRefusal(TOPIC.id("wide"), TOPIC.id("open"))).isPresent();
+        assertThat(table.exportRefusal(TOPIC.id("shared"), BUCKET.id("other"))).isPresent();
     }
 
     @Test

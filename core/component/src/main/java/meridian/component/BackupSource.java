@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.Encryption;
+import meridian.cluster.ResourceId;
 
 /**
  * A component's part in backups. Its data consists of items, such as topics, and each item is a sequence of records. Runs of records
@@ -19,9 +20,7 @@ public interface BackupSource {
     String kind();
 
     /** Returns the id of the resource whose residency applies to an item. */
-    default String resourceOf(String item) {
-        return kind() + "s/" + item;
-    }
+    ResourceId resourceOf(String item);
 
     /**
      * Returns whether its items have positions in the other items, and so must be older than those. They are then copied and restored

@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.function.Predicate;
 import meridian.access.AccessKey;
+import meridian.cluster.ResourceId;
 import meridian.server.PortConfig;
 
 /** The buckets, for other components and their processes. It checks no permissions, and methods may block. */
@@ -29,7 +30,7 @@ public interface Buckets {
     List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS, SYSTEM_SECRETS, SYSTEM_TELEMETRY);
 
     /** Returns the id of the resource whose residency applies to an object. */
-    String resourceOf(String bucket, String key);
+    ResourceId resourceOf(String bucket, String key);
 
     PortConfig port();
 

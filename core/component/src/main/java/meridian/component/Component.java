@@ -47,7 +47,7 @@ public interface Component<C> {
     }
 
     /** Returns what the role of every application may do with names that begin with the application's, such as {@code read group shop-*}. */
-    default List<String> applicationGrants(String application) {
+    default List<ResourceGrant> applicationGrants(String application) {
         return List.of();
     }
 

@@ -8,13 +8,16 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Hashes;
 import meridian.cluster.Residencies;
+import meridian.cluster.ResourceId;
 import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /** Local copies of objects for DuckDB. It evicts the least recently used one that no query has pinned. */
 public final class ObjectCache {
@@ -27,7 +30,7 @@ public final class ObjectCache {
     private final String setting;
 
     private final long bytesMax;
-    private volatile Predicate<String> allowed = _ -> true;
+    private volatile Predicate<ResourceId> allowed = _ -> true;
     private final Map<Path, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
@@ -44,7 +47,7 @@ public final class ObjectCache {
         private final long size;
         private int pins;
         private boolean complete;
-        private volatile String resource = "";
+        private volatile @Nullable ResourceId resource;
 
         private Entry(Path file, long size) {
             this.file = file;
@@ -52,7 +55,7 @@ public final class ObjectCache {
         }
 
         /** Records the id of the resource whose content it is. */
-        public Entry of(String id) {
+        public Entry of(ResourceId id) {
             resource = id;
             return this;
         }
@@ -104,7 +107,7 @@ public final class ObjectCache {
 
     public synchronized void unpin(Entry entry) {
         entry.pins--;
-        if (!allowed.test(entry.resource)) {
+        if (isForbidden(entry)) {
             evictForbidden();
         }
     }
@@ -116,9 +119,14 @@ public final class ObjectCache {
         return this;
     }
 
+    private boolean isForbidden(Entry entry) {
+        ResourceId resource = entry.resource;
+        return resource != null && !allowed.test(resource);
+    }
+
     private synchronized void evictForbidden() {
         for (Entry entry : List.copyOf(entries.values())) {
-            if (entry.pins == 0 && !allowed.test(entry.resource)) {
+            if (entry.pins == 0 && isForbidden(entry)) {
                 disk.delete(entry.file);
                 entries.remove(entry.file);
                 bytes -= entry.size;
@@ -127,10 +135,10 @@ public final class ObjectCache {
     }
 
     /** Returns the ids of the resources that it has copies of. */
-    public synchronized List<String> resources() {
+    public synchronized List<ResourceId> resources() {
         return entries.values().stream()
                 .map(entry -> entry.resource)
-                .filter(id -> !id.isEmpty())
+                .filter(Objects::nonNull)
                 .distinct()
                 .toList();
     }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Site;
 import meridian.command.ApiCall;
 
@@ -20,7 +21,7 @@ import meridian.command.ApiCall;
  * @param reason which nodes outside the residency store content, or could not be checked
  */
 public record ResidencyReport(
-        String resource, Residency residency, List<String> storedIn, Compliance complies, String reason) {
+        ResourceId resource, Residency residency, List<String> storedIn, Compliance complies, String reason) {
     public static final ApiCall<ApiCall.None, ResidencyReport[]> CALL = ApiCall.of(
             "GET regions/residency",
             "Asks all nodes what they store, and compares that with the residencies.",
@@ -34,9 +35,9 @@ public record ResidencyReport(
 
     /** @param stored for each node that has responded, the components that store each resource there */
     public static List<ResidencyReport> of(
-            ResidencyTable table, List<Site> members, Map<NodeId, Map<String, Set<String>>> stored) {
+            ResidencyTable table, List<Site> members, Map<NodeId, Map<ResourceId, Set<String>>> stored) {
         return Stream.concat(
-                        table.restricted("").stream(), stored.values().stream().flatMap(each -> each.keySet().stream()))
+                        table.restricted().stream(), stored.values().stream().flatMap(each -> each.keySet().stream()))
                 .distinct()
                 .sorted()
                 .map(id -> of(id, table.of(id), members, stored))
@@ -44,7 +45,7 @@ public record ResidencyReport(
     }
 
     private static ResidencyReport of(
-            String id, Residency residency, List<Site> members, Map<NodeId, Map<String, Set<String>>> stored) {
+            ResourceId id, Residency residency, List<Site> members, Map<NodeId, Map<ResourceId, Set<String>>> stored) {
         Set<String> regions = new TreeSet<>();
         List<String> outside = new ArrayList<>();
         List<String> silent = new ArrayList<>();

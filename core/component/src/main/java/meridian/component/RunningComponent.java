@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.base.NodeId;
+import meridian.cluster.ResourceId;
 import meridian.server.AdminHandler;
 
 /** A component while its node runs. */
@@ -59,7 +60,7 @@ public interface RunningComponent extends AutoCloseable {
     /**
      * Returns the ids of the resources of which this node stores content, including copies that it has yet to erase. It may block, and must not start an idle component.
      */
-    default Collection<String> storedResources() {
+    default Collection<ResourceId> storedResources() {
         return List.of();
     }
 

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
+import meridian.cluster.ResourceId;
 import meridian.server.ApplicationText;
 import meridian.server.Refusal;
 
@@ -15,9 +16,9 @@ import meridian.server.Refusal;
  * of the resource, and are not in backups. The methods block, and throw a {@link Refusal} if the storage is
  * unavailable.
  *
- * @param resource the id of an application or a pipeline
+ * @param resource an application or a pipeline
  */
-public record StoredTexts(NodeContext node, String resource) {
+public record StoredTexts(NodeContext node, ResourceId resource) {
     private String folder() {
         return Buckets.SYSTEM_TEXTS + resource + "/";
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import meridian.access.Authorizer;
 import meridian.access.Permission;
+import meridian.cluster.ResourceId;
 import meridian.server.trace.Tracer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public interface Telemetry {
      *
      * @param resource its {@link meridian.component.api.ResourceKind#id id}
      */
-    void warning(String resource, String service, String message, Map<String, String> attributes);
+    void warning(ResourceId resource, String service, String message, Map<String, String> attributes);
 
     /** Starts the span of a request that the gateway routes to a service. Returns null if it is not recorded. */
     Tracer.@Nullable Span beginRequest(String service, String method, @Nullable String traceparent);

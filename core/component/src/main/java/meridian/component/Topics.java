@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import meridian.base.Bytes;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.server.PortConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Topics {
     /** Returns the id under which a topic's residency is found. */
-    static String id(String topic) {
-        return "topics/" + topic;
+    static ResourceId id(String topic) {
+        return ResourceType.TOPIC.id(topic);
     }
 
     /** Returns this node's port for clients that log in, without blocking. */

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import meridian.base.NodeId;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Rpc;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
@@ -32,7 +33,7 @@ final class ResidencySurvey implements RunningComponent {
     private volatile long violations;
 
     /** @param components those that store content of each resource */
-    private record Stored(Map<String, Set<String>> components) {}
+    private record Stored(Map<ResourceId, Set<String>> components) {}
 
     ResidencySurvey(NodeContext node, Map<String, RunningComponent> components) {
         this.node = node;
@@ -53,7 +54,7 @@ final class ResidencySurvey implements RunningComponent {
 
     private Stored stored() {
         ResidencyTable table = node.residencies().table();
-        Map<String, Set<String>> found = new TreeMap<>();
+        Map<ResourceId, Set<String>> found = new TreeMap<>();
         components.forEach((name, component) -> component
                 .storedResources()
                 .forEach(id -> found.computeIfAbsent(table.ownerOf(id), _ -> new TreeSet<>())
@@ -62,7 +63,7 @@ final class ResidencySurvey implements RunningComponent {
     }
 
     private ResidencyReport[] report() {
-        Map<NodeId, Map<String, Set<String>>> stored = new HashMap<>();
+        Map<NodeId, Map<ResourceId, Set<String>>> stored = new HashMap<>();
         surveys.callAll(true, TIMEOUT).join().forEach((member, found) -> stored.put(member, found.components));
         return ResidencyReport.of(node.residencies().table(), Declaration.sites(node.cluster()), stored)
                 .toArray(ResidencyReport[]::new);
@@ -70,7 +71,7 @@ final class ResidencySurvey implements RunningComponent {
 
     private void check() {
         Residencies residencies = node.residencies();
-        violations = residencies.table().restricted("").stream().allMatch(residencies::allowsHere)
+        violations = residencies.table().restricted().stream().allMatch(residencies::allowsHere)
                 ? 0
                 : stored().components.keySet().stream()
                         .filter(id -> !residencies.allowsHere(id))

@@ -7,13 +7,14 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 
 /**
  * Keeps a range of a space's keys in some regions. It is the catalogue's copy of a resource's residency.
  *
  * @param resource the id of the space itself, or of a resource whose content is in the range
  */
-public record Restriction(String resource, KeyRange range, List<String> regions) {
+public record Restriction(ResourceId resource, KeyRange range, List<String> regions) {
     Residency residency() {
         return Residency.in(regions);
     }
@@ -37,10 +38,10 @@ public record Restriction(String resource, KeyRange range, List<String> regions)
     }
 
     void write(ByteWriter out) {
-        out.text(resource).bytes(range.start()).bytes(range.end()).list(regions, out::text);
+        out.text(resource.toString()).bytes(range.start()).bytes(range.end()).list(regions, out::text);
     }
 
     static Restriction read(ByteReader in) {
-        return new Restriction(in.text(), new KeyRange(in.bytes(), in.bytes()), in.list(in::text));
+        return new Restriction(ResourceId.parse(in.text()), new KeyRange(in.bytes(), in.bytes()), in.list(in::text));
     }
 }

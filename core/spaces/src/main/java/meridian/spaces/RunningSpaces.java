@@ -26,6 +26,7 @@ import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Site;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
@@ -357,7 +358,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return residency.stored();
     }
 

@@ -4,9 +4,13 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.access.Permission.Action;
 import meridian.base.Address;
+import meridian.cluster.ResourceId;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ApiCall;
+import meridian.component.ResourceGrant;
+import meridian.component.Topics;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.component.api.ResourceKind.Port;
@@ -163,8 +167,8 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     }
 
     @Override
-    public List<String> residencyParts(String name) {
-        return List.of("topics/" + Outbox.unsentTopic(name));
+    public List<ResourceId> residencyParts(String name) {
+        return List.of(Topics.id(Outbox.unsentTopic(name)));
     }
 
     @Override
@@ -176,7 +180,7 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     }
 
     @Override
-    public List<String> grants(String name) {
-        return List.of("readwrite space:" + name + " *");
+    public List<ResourceGrant> grants(String name) {
+        return List.of(new ResourceGrant(Action.READ_WRITE, id(name), "space:" + name, "*"));
     }
 }

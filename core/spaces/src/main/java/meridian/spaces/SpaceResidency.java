@@ -15,6 +15,7 @@ import meridian.base.KeyRange;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.component.StoreReplies;
 import meridian.server.Tasks;
@@ -160,9 +161,9 @@ final class SpaceResidency {
     }
 
     /** See {@link RunningComponent#storedResources}. */
-    Set<String> stored() {
+    Set<ResourceId> stored() {
         Catalogue catalogue = context.first().catalogue();
-        Set<String> stored = new TreeSet<>(Set.of(SpaceKind.KIND.id(Spaces.DEFAULT)));
+        Set<ResourceId> stored = new TreeSet<>(Set.of(SpaceKind.KIND.id(Spaces.DEFAULT)));
         for (Group group : catalogue.groups().values()) {
             Space space = catalogue.spaceOf(group);
             boolean isHere = isHere(space, group);

@@ -24,6 +24,8 @@ import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -60,6 +62,11 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
     @Override
     public String kind() {
         return SpaceBackup.KIND;
+    }
+
+    @Override
+    public ResourceId resourceOf(String item) {
+        return ResourceType.SPACE.id(item);
     }
 
     @Override

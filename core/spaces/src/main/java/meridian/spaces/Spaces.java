@@ -7,6 +7,8 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -17,8 +19,8 @@ public interface Spaces {
     String DEFAULT = "default";
 
     /** Returns the id under which a space's residency is found. */
-    static String id(String space) {
-        return "spaces/" + space;
+    static ResourceId id(String space) {
+        return ResourceType.SPACE.id(space);
     }
 
     /** Returns the resource kind of a space's keys in permissions. */

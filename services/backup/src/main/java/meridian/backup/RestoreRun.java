@@ -15,6 +15,7 @@ import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.component.NodeContext;
 import meridian.raft.Failures;
@@ -115,7 +116,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
             state.fenced(task, txn -> state.creating.put(txn, task.id()));
         }
         if (residency.restricts()) {
-            List<String> parts =
+            List<ResourceId> parts =
                     item.kind().equals(SpaceBackup.KIND) ? SpaceKind.KIND.residencyParts(wanted.as()) : List.of();
             node.residencies().set(source(item.kind()).resourceOf(wanted.as()), residency, parts, false);
         }

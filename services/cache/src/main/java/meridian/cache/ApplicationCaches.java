@@ -23,6 +23,8 @@ import meridian.cache.persistence.PersistentCache;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -72,8 +74,8 @@ final class ApplicationCaches implements AutoCloseable {
         node.jobs().every("erase-keys", INTERVAL, this::erase);
     }
 
-    private static String id(String application) {
-        return ResidencyTable.APPLICATIONS + application;
+    private static ResourceId id(String application) {
+        return ResourceType.APPLICATION.id(application);
     }
 
     static String prefix(String application) {
@@ -83,8 +85,8 @@ final class ApplicationCaches implements AutoCloseable {
     /** Returns the residencies of the applications that have or have had one. */
     static Map<String, Residency> of(ResidencyTable table) {
         return table.entries().keySet().stream()
-                .filter(id -> id.startsWith(id("")))
-                .collect(Collectors.toMap(id -> id.substring(id("").length()), table::of));
+                .filter(id -> id.is(ResourceType.APPLICATION))
+                .collect(Collectors.toMap(ResourceId::name, table::of));
     }
 
     private JsonRow<Residency> movedRow(String application) {
@@ -197,7 +199,7 @@ final class ApplicationCaches implements AutoCloseable {
     }
 
     /** See {@link RunningComponent#storedResources}. */
-    List<String> stored() {
+    List<ResourceId> stored() {
         return routed.keySet().stream()
                 .filter(name -> erasedRow(name).get().isEmpty()
                         || instance(name).cluster.isOn(node.links().self())

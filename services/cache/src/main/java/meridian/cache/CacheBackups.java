@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.base.Poll;
 import meridian.cache.cluster.CacheCluster;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.BackupSource;
 import meridian.server.Refusal;
 
@@ -22,9 +23,9 @@ record CacheBackups(BackupSource shared, ApplicationCaches applications) impleme
     }
 
     @Override
-    public String resourceOf(String item) {
+    public ResourceId resourceOf(String item) {
         return item.startsWith(PREFIX)
-                ? ResidencyTable.APPLICATIONS + item.substring(PREFIX.length())
+                ? ResourceType.APPLICATION.id(item.substring(PREFIX.length()))
                 : shared.resourceOf(item);
     }
 

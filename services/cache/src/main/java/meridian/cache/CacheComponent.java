@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import meridian.access.Permission.Action;
 import meridian.base.NodeId;
 import meridian.cache.cli.CacheCommands;
 import meridian.cache.cluster.CacheMemory;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.persistence.CacheVerifier;
 import meridian.cache.persistence.PersistentCache;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
@@ -28,6 +31,7 @@ import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.ResourceGrant;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
@@ -38,6 +42,7 @@ import meridian.server.config.Fields;
 
 /** Redis-compatible cache. */
 public final class CacheComponent implements Component<CacheConfig> {
+    private static final ResourceType CHANNEL = new ResourceType("channel");
     private static final double HEAP_SHARE_MAX = 0.8;
 
     @Override
@@ -61,8 +66,10 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     @Override
-    public List<String> applicationGrants(String application) {
-        return List.of("readwrite cache " + application + ":*", "readwrite channel " + application + ":*");
+    public List<ResourceGrant> applicationGrants(String application) {
+        return List.of(
+                new ResourceGrant(Action.READ_WRITE, ResourceType.CACHE_KEY.prefix(application + ":")),
+                new ResourceGrant(Action.READ_WRITE, CHANNEL.prefix(application + ":")));
     }
 
     @Override
@@ -170,7 +177,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         }
 
         @Override
-        public Collection<String> storedResources() {
+        public Collection<ResourceId> storedResources() {
             return applications.stored();
         }
 

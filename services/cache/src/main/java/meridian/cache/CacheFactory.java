@@ -22,6 +22,7 @@ import meridian.cache.persistence.PersistentCache;
 import meridian.cache.region.Regions;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.api.DataFlow;
 
@@ -42,7 +43,7 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
                         entry.user(),
                         entry.from(),
                         entry.action(),
-                        node.residencies().loggable("cache/" + entry.target(), entry.target()),
+                        node.residencies().loggable(ResourceType.CACHE_KEY.id(entry.target()), entry.target()),
                         entry.outcome(),
                         entry.reason()));
     }
@@ -103,12 +104,14 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
 
     /** Durable keys are in the default space, so their prefixes must not overlap with that of a restricted application. */
     Stream<DataFlow> flows(ResidencyTable table) {
-        return table.restricted(ResidencyTable.APPLICATIONS).stream()
+        return table.restricted(ResourceType.APPLICATION).stream()
                 .map(ApplicationCaches::prefix)
                 .filter(prefix -> config.durable().stream()
                         .anyMatch(durable -> durable.startsWith(prefix) || prefix.startsWith(durable)))
-                .map(prefix ->
-                        new DataFlow("The setting cache.durable", "cache/" + prefix, ResidencyTable.WHOLE_CLUSTER));
+                .map(prefix -> new DataFlow(
+                        ResourceType.NONE.id("The setting cache.durable"),
+                        ResourceType.CACHE_KEY.id(prefix),
+                        ResidencyTable.WHOLE_CLUSTER));
     }
 
     private ApplicationCaches.Instance create(

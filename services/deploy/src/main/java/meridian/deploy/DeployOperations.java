@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import meridian.access.Permission.Action;
 import meridian.base.Spelling;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.api.Declaration;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Releases;
@@ -89,7 +90,7 @@ final class DeployOperations {
         Declaration.require(
                 line.length() <= COMMAND_LENGTH_MAX && !line.contains("\0"),
                 "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
-        String id = ResidencyTable.APPLICATIONS + application;
+        ResourceId id = ResourceType.APPLICATION.id(application);
         parts.node().residencies().requireServable(id);
         return request.audited(
                 "Applications/run",

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -217,7 +218,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     private boolean isAllowedHere(String application) {
-        return node.residencies().allowsHere(ResidencyTable.APPLICATIONS + application);
+        return node.residencies().allowsHere(ResourceType.APPLICATION.id(application));
     }
 
     /** A release from before the residency may name this region. */
@@ -236,14 +237,14 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return Stream.of(
                         withFiles.stream(),
                         applicationsWithProcesses(),
-                        node.residencies().table().restricted(ResidencyTable.APPLICATIONS).stream()
+                        node.residencies().table().restricted(ResourceType.APPLICATION).stream()
                                 .filter(parts.secrets()::areOnAllNodes))
                 .flatMap(names -> names)
-                .map(ResidencyTable.APPLICATIONS::concat)
+                .map(ResourceType.APPLICATION::id)
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import meridian.base.Bytes;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
@@ -21,7 +21,7 @@ import meridian.server.Refusal;
 record SecretValues(NodeContext node) {
     /** Returns whether new values become objects. */
     boolean usesObjects(String application) {
-        return node.residencies().of(ResidencyTable.APPLICATIONS + application).restricts()
+        return node.residencies().of(ResourceType.APPLICATION.id(application)).restricts()
                 || (node.services().find(Buckets.class).isPresent()
                         && node.cluster().members().stream()
                                         .map(member -> member.site().region())

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.base.Address;
+import meridian.cluster.ResourceId;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.AccessControl;
@@ -237,7 +238,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
             GatewayNode host, Supplier<ComponentStatus> current, Map<String, AdminHandler> pages, Runnable stop)
             implements RunningComponent {
         @Override
-        public Collection<String> storedResources() {
+        public Collection<ResourceId> storedResources() {
             return host.unerased();
         }
 

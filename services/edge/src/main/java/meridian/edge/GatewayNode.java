@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.cluster.Job;
 import meridian.cluster.JsonRow;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
 import meridian.edge.cache.HttpCache;
@@ -65,11 +65,11 @@ public final class GatewayNode {
     }
 
     /** Returns the resources whose responses may still be in the cache, although they must not be. */
-    List<String> unerased() {
+    List<ResourceId> unerased() {
         return gateway.flatMap(running -> running.cdn().cache()).stream()
                 .flatMap(_ -> node.residencies().table().entries().entrySet().stream())
                 .filter(each ->
-                        Stream.of("buckets/", ResidencyTable.APPLICATIONS).anyMatch(each.getKey()::startsWith)
+                        (each.getKey().is(ResourceType.BUCKET) || each.getKey().is(ResourceType.APPLICATION))
                                 && !node.residencies().allowsHere(each.getKey())
                                 && each.getValue().movedMillis() > erased.get().orElse(0L))
                 .map(Map.Entry::getKey)

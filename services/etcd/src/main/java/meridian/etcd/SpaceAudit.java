@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.cluster.Residencies;
+import meridian.cluster.ResourceId;
 import meridian.spaces.Spaces;
 
 /** Audits the calls of one space, without their keys if this node may not store those. */
@@ -20,6 +21,7 @@ record SpaceAudit(AuditTrail trail, Residencies residencies, String space) imple
                 .map(Spaces::id)
                 .filter(id -> !residencies.allowsHere(id))
                 .findFirst()
+                .map(ResourceId::toString)
                 .orElse(entry.target());
         trail.record(
                 new AuditEntry(entry.user(), entry.from(), entry.action(), target, entry.outcome(), entry.reason()));

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Rpc;
 import meridian.component.Impact;
 import meridian.component.ResourceImpact;
@@ -43,7 +44,7 @@ final class BucketImpact {
         Impact unconfirmed = Impact.worst(placement.sites().stream()
                 .filter(site -> !confirmed.getOrDefault(site.node(), false))
                 .map(site -> Impact.unknown(site.node() + " has not confirmed its chunks")));
-        String id = BucketKind.KIND.id(bucket.name());
+        ResourceId id = BucketKind.KIND.id(bucket.name());
         boolean hasOwnShard = objects.blobs().residencies().of(id).restricts();
         return new ResourceImpact(
                 "bucket " + bucket.name(),

@@ -3,9 +3,11 @@ package meridian.files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.access.Permission.Action;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.files.meta.Buckets;
@@ -84,7 +86,7 @@ public final class BucketKind extends ResourceKind<BucketKind.Spec, BucketKind.S
     }
 
     @Override
-    public List<String> grants(String name) {
-        return List.of("readwrite files " + name + "/*");
+    public List<ResourceGrant> grants(String name) {
+        return List.of(new ResourceGrant(Action.READ_WRITE, id(name), "files", name + "/*"));
     }
 }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import meridian.base.Poll;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.StoreReplies;
 import meridian.component.Topics;
@@ -45,7 +47,7 @@ record BucketResidency(NodeContext node, ObjectStore objects, Volumes volumes) {
     }
 
     private Restriction wanted(String bucket) {
-        String id = BucketKind.KIND.id(bucket);
+        ResourceId id = BucketKind.KIND.id(bucket);
         return new Restriction(
                 id, Tables.contents(bucket), node.residencies().of(id).regions());
     }
@@ -54,8 +56,8 @@ record BucketResidency(NodeContext node, ObjectStore objects, Volumes volumes) {
     private Stream<String> outdated() {
         List<Restriction> current = spaces().restrictions(MetadataSpace.NAME);
         return Stream.concat(
-                        current.stream().map(each -> each.resource().substring(BlobOwner.BUCKETS.length())),
-                        node.residencies().table().restricted(BlobOwner.BUCKETS).stream())
+                        current.stream().map(each -> each.resource().name()),
+                        node.residencies().table().restricted(ResourceType.BUCKET).stream())
                 .distinct()
                 .filter(bucket -> !current.contains(wanted(bucket))
                         && objects.buckets().find(bucket).isPresent());
@@ -84,24 +86,26 @@ record BucketResidency(NodeContext node, ObjectStore objects, Volumes volumes) {
 
     /** Returns the notifications of the restricted buckets. */
     Stream<DataFlow> flows(ResidencyTable table) {
-        return table.restricted(BlobOwner.BUCKETS).stream()
+        return table.restricted(ResourceType.BUCKET).stream()
                 .flatMap(name ->
                         objects.buckets().find(name).flatMap(bucket -> bucket.setting(ObjectEvent.SETTING)).stream()
                                 .flatMap(document -> NotificationRule.parse(document).stream())
                                 .map(rule -> new DataFlow(
-                                        "A notification", BucketKind.KIND.id(name), Topics.id(rule.topic()))));
+                                        ResourceType.NONE.id("A notification"),
+                                        BucketKind.KIND.id(name),
+                                        Topics.id(rule.topic()))));
     }
 
     /** Chunks are not indexed by their owners, so a node counts as storing whatever may be placed on it, or has not been erased from it. */
-    List<String> stored() {
+    List<ResourceId> stored() {
         Residencies residencies = node.residencies();
         long erased = volumes.index().erasedMillis();
-        Stream<String> buckets = objects.buckets().summaries().stream()
+        Stream<ResourceId> buckets = objects.buckets().summaries().stream()
                 .map(Bucket::name)
                 .filter(name -> residencies.allowsHere(BucketKind.KIND.id(name))
                         || pending(name).isPresent())
                 .map(BucketKind.KIND::id);
-        Stream<String> others = residencies.table().entries().entrySet().stream()
+        Stream<ResourceId> others = residencies.table().entries().entrySet().stream()
                 .filter(each -> BlobOwner.mayOwn(each.getKey())
                         && (residencies.allowsHere(each.getKey())
                                 || each.getValue().movedMillis() > erased))

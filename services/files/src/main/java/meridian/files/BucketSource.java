@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.Formats;
@@ -60,7 +62,7 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
             return new BucketExport(objects, item).write(bucket, prefixes);
         } catch (BucketExport.MissingBody e) {
             boolean isRestricted =
-                    node.residencies().of(BlobOwner.BUCKETS + bucket.name()).restricts();
+                    node.residencies().of(ResourceType.BUCKET.id(bucket.name())).restricts();
             throw new Refusal(REFUSED, isRestricted ? Tasks.messageOf(e) : "The body of " + e.name() + " is missing.");
         }
     }
@@ -73,7 +75,7 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
                     .objects(new Listings.Query(new ObjectName(Buckets.SYSTEM, folder), "/", ""))
                     .map(Listings.Item::key)
                     .forEach(prefix -> {
-                        String owner = BlobOwner.resourceOf(new ObjectName(Buckets.SYSTEM, prefix));
+                        ResourceId owner = BlobOwner.resourceOf(new ObjectName(Buckets.SYSTEM, prefix));
                         items.computeIfAbsent(
                                         Buckets.SYSTEM
                                                 + (node.residencies().of(owner).restricts() ? "/" + owner : ""),
@@ -89,8 +91,8 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
     }
 
     @Override
-    public String resourceOf(String item) {
-        return item.contains("/") ? item.split("/", 2)[1] : BucketKind.KIND.id(item);
+    public ResourceId resourceOf(String item) {
+        return item.contains("/") ? ResourceId.parse(item.split("/", 2)[1]) : BucketKind.KIND.id(item);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import meridian.access.AccessKey;
+import meridian.cluster.ResourceId;
 import meridian.component.Buckets;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
@@ -95,7 +96,7 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
     }
 
     @Override
-    public String resourceOf(String bucket, String key) {
+    public ResourceId resourceOf(String bucket, String key) {
         return BlobOwner.resourceOf(new ObjectName(bucket, key));
     }
 

@@ -16,6 +16,7 @@ import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
@@ -261,7 +262,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return isUsed() ? residency.stored() : List.of();
     }
 

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import meridian.access.ApiToken;
+import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.component.api.Request;
 import meridian.pipeline.Input;
@@ -46,7 +47,8 @@ final class Deployer {
     }
 
     /** @param apply false for a check */
-    FlowApi.Checked deploy(PipelineFile file, FlowApi.Deploy request, String owner, Set<String> pending, boolean apply)
+    FlowApi.Checked deploy(
+            PipelineFile file, FlowApi.Deploy request, String owner, Set<ResourceId> pending, boolean apply)
             throws InterruptedException {
         Pipeline pipeline = file.pipeline();
         resources.cluster(request.cluster());
@@ -275,7 +277,7 @@ final class Deployer {
     }
 
     /** Returns the existing topics. */
-    private Set<String> validate(PipelineFile file, Set<String> pending) {
+    private Set<String> validate(PipelineFile file, Set<ResourceId> pending) {
         workers.requireInstalled();
         Pipeline pipeline = file.pipeline();
         PortConfig broker = resources.topics().loginPort();

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.component.api.Change;
@@ -145,7 +146,8 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
     }
 
     /** An existing pipeline stays on its Flink cluster. */
-    private FlowApi.Checked deploy(Request request, Change<EmbeddedFile> change, Set<String> pending, boolean runs) {
+    private FlowApi.Checked deploy(
+            Request request, Change<EmbeddedFile> change, Set<ResourceId> pending, boolean runs) {
         EmbeddedFile wanted = change.wanted().named(change.name());
         String text = wanted.text();
         String cluster =

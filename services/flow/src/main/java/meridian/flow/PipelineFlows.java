@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
 import meridian.component.api.DataFlow;
@@ -24,13 +26,15 @@ record PipelineFlows(NodeContext node, FlowState state) {
 
     /** @param cluster the external Flink cluster, or an empty text */
     Stream<DataFlow> of(Pipeline pipeline, String cluster) {
-        String id = PipelineKind.KIND.id(pipeline.name());
-        List<String> destinations = Stream.of(
+        ResourceId id = PipelineKind.KIND.id(pipeline.name());
+        List<ResourceId> destinations = Stream.of(
                         pipeline.sinks().values().stream().map(sink -> idOf(sink.output())),
                         pipeline.sources().values().stream()
                                 .flatMap(source -> source.rejects().stream())
                                 .map(Topics::id),
-                        Stream.of("flink/" + cluster).filter(_ -> !cluster.isEmpty()),
+                        cluster.isEmpty()
+                                ? Stream.<ResourceId>empty()
+                                : Stream.of(ResourceType.FLINK_CLUSTER.id(cluster)),
                         Stream.of(id))
                 .flatMap(ids -> ids)
                 .toList();
@@ -50,8 +54,8 @@ record PipelineFlows(NodeContext node, FlowState state) {
 
     /** Refuses a pipeline that would violate a residency. A new one without any gets that of its sources, which this stores on request. */
     void admit(Pipeline pipeline, String cluster, boolean stores) {
-        String id = PipelineKind.KIND.id(pipeline.name());
-        List<String> parts = PipelineKind.KIND.residencyParts(pipeline.name());
+        ResourceId id = PipelineKind.KIND.id(pipeline.name());
+        List<ResourceId> parts = PipelineKind.KIND.residencyParts(pipeline.name());
         ResidencyTable table = node.residencies().table();
         Residency residency = table.of(id).restricts()
                         || state.find(pipeline.name()).isPresent()
@@ -80,35 +84,41 @@ record PipelineFlows(NodeContext node, FlowState state) {
     }
 
     /** A source outside the cluster has no residency, so its content gets that of the pipeline. */
-    private Stream<String> sources(Pipeline pipeline) {
-        String own = PipelineKind.KIND.id(pipeline.name());
+    private Stream<ResourceId> sources(Pipeline pipeline) {
+        ResourceId own = PipelineKind.KIND.id(pipeline.name());
         return pipeline.inputs().values().stream()
                 .flatMap(input -> switch (input) {
                     case Input.Topic topic -> Stream.of(Topics.id(topic.name()));
                     case Input.Files files ->
-                        Stream.of("buckets/" + files.location().bucket());
+                        Stream.of(ResourceType.BUCKET.id(files.location().bucket()));
                     case Input.Keys keys -> Stream.of(Spaces.id(keys.space()));
                     case Input.Webhook _ -> Stream.of(own);
                     case Input.External external ->
                         Stream.concat(
                                 Stream.of(own),
-                                state.connection(external.connection()).get().flatMap(Connection::databaseId).stream());
+                                state
+                                        .connection(external.connection())
+                                        .get()
+                                        .flatMap(Connection::postgresDatabase)
+                                        .map(ResourceType.DATABASE::id)
+                                        .stream());
                 })
                 .distinct();
     }
 
-    private String idOf(Output output) {
+    private ResourceId idOf(Output output) {
         return switch (output) {
             case Output.Topic topic -> Topics.id(topic.name());
-            case Output.Files files -> "buckets/" + files.location().bucket();
+            case Output.Files files -> ResourceType.BUCKET.id(files.location().bucket());
             case Output.Keys keys -> Spaces.id(keys.space());
-            case Output.Cache cache -> "cache/" + cache.prefix();
+            case Output.Cache cache -> ResourceType.CACHE_KEY.id(cache.prefix());
             case Output.Jdbc jdbc ->
                 state.connection(jdbc.connection())
                         .get()
                         .filter(this::isToMember)
-                        .flatMap(Connection::databaseId)
-                        .orElse("connections/" + jdbc.connection());
+                        .flatMap(Connection::postgresDatabase)
+                        .map(ResourceType.DATABASE::id)
+                        .orElse(ResourceType.CONNECTION.id(jdbc.connection()));
         };
     }
 

@@ -2,8 +2,11 @@ package meridian.flow;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import meridian.access.Permission.Action;
 import meridian.cluster.Residency;
-import meridian.component.Topics;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.EmbeddedKind;
@@ -53,12 +56,12 @@ public final class PipelineKind extends EmbeddedKind<FlowApi.Status> {
     }
 
     @Override
-    public List<String> grants(String name) {
-        return List.of("write flow " + name);
+    public List<ResourceGrant> grants(String name) {
+        return List.of(grant(Action.WRITE, name));
     }
 
     @Override
-    public List<String> residencyParts(String name) {
-        return List.of(Topics.id(Names.of(name).prefix() + "*"));
+    public List<ResourceId> residencyParts(String name) {
+        return List.of(ResourceType.TOPIC.prefix(Names.of(name).prefix()));
     }
 }

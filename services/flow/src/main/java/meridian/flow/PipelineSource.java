@@ -10,6 +10,8 @@ import java.util.List;
 import meridian.base.Poll;
 import meridian.base.Ticker;
 import meridian.cluster.Job;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.BackupSource;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
@@ -40,6 +42,11 @@ record PipelineSource(Resources resources) implements BackupSource {
     @Override
     public String kind() {
         return "pipeline";
+    }
+
+    @Override
+    public ResourceId resourceOf(String item) {
+        return ResourceType.PIPELINE.id(item);
     }
 
     @Override

@@ -19,6 +19,8 @@ import meridian.access.ApiToken;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.base.Poll;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.Buckets;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
@@ -75,11 +77,11 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     }
 
     /** All topics. Brokers learn of a new topic after its creation was acknowledged, so it waits briefly for those of the pipeline. */
-    Set<String> awaitTopics(Pipeline pipeline, Set<String> pending) {
+    Set<String> awaitTopics(Pipeline pipeline, Set<ResourceId> pending) {
         List<String> needed = Permissions.of(pipeline).stream()
                 .filter(need -> need.is(Permissions.TOPIC))
                 .map(Permissions.Need::name)
-                .filter(name -> !pending.contains("topics/" + name))
+                .filter(name -> !pending.contains(ResourceType.TOPIC.id(name)))
                 .toList();
         Set<String> found = new HashSet<>();
         Poll.until(METADATA_TIMEOUT, () -> {
@@ -95,14 +97,16 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     }
 
     /** @param pending see {@link FlowApi.Declared} */
-    Map<String, String> missing(Pipeline pipeline, Set<String> topics, Set<String> pending) {
+    Map<String, String> missing(Pipeline pipeline, Set<String> topics, Set<ResourceId> pending) {
         Map<String, String> missing = new LinkedHashMap<>();
         for (Permissions.Need need : Permissions.of(pipeline)) {
             String name = need.name().split("/", 2)[0];
-            if (need.is(Permissions.TOPIC) && !topics.contains(name) && !pending.contains("topics/" + name)) {
+            if (need.is(Permissions.TOPIC)
+                    && !topics.contains(name)
+                    && !pending.contains(ResourceType.TOPIC.id(name))) {
                 missing.put(need.path(), "topic \"" + name + "\" does not exist");
             } else if (need.is(Permissions.FILES)
-                    && !pending.contains("buckets/" + name)
+                    && !pending.contains(ResourceType.BUCKET.id(name))
                     && (name.equals(Buckets.SYSTEM) || !buckets().exists(name))) {
                 missing.put(need.path(), "bucket \"" + name + "\" does not exist");
             }
@@ -111,7 +115,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                 .forEach((part, read) -> (switch (read) {
                             case Input.Keys input ->
                                 keys.error(input.space(), true)
-                                        .filter(_ -> !pending.contains("spaces/" + input.space()));
+                                        .filter(_ -> !pending.contains(ResourceType.SPACE.id(input.space())));
                             case Input.Http http -> connectionError(http.connection(), each -> !each.isDatabase());
                             case Input.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
                             case Input.Capture capture ->
@@ -125,7 +129,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                 .forEach((name, sink) -> (switch (sink.output()) {
                             case Output.Keys output ->
                                 keys.error(output.space(), false)
-                                        .filter(_ -> !pending.contains("spaces/" + output.space()));
+                                        .filter(_ -> !pending.contains(ResourceType.SPACE.id(output.space())));
                             case Output.Cache _ ->
                                 Optional.of("this node runs no cache")
                                         .filter(_ -> node.services()

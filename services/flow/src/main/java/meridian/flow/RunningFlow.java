@@ -15,6 +15,7 @@ import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
@@ -205,7 +206,7 @@ final class RunningFlow implements RunningComponent {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return state.all().stream()
                 .map(FlowState.Deployed::name)
                 .filter(workers::hasFiles)

@@ -3,7 +3,8 @@ package meridian.kafka;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import meridian.access.Permission.Action;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -14,6 +15,7 @@ import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.ResourceGrant;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.api.ResourceKind;
@@ -25,6 +27,9 @@ import meridian.server.config.Fields;
 
 /** Kafka-compatible log and queues. Its section is {@code kafka}, since {@code log} configures the node's logging. */
 public final class KafkaComponent implements Component<KafkaComponentConfig> {
+    static final ResourceType GROUP = new ResourceType("group");
+    private static final ResourceType TRANSACTION = new ResourceType("transaction");
+
     @Override
     public String name() {
         return "kafka";
@@ -56,10 +61,12 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     }
 
     @Override
-    public List<String> applicationGrants(String application) {
-        return Stream.of("read group ", "write transaction ")
-                .flatMap(grant -> Stream.of(grant + application, grant + application + "-*"))
-                .toList();
+    public List<ResourceGrant> applicationGrants(String application) {
+        return List.of(
+                new ResourceGrant(Action.READ, GROUP.id(application)),
+                new ResourceGrant(Action.READ, GROUP.prefix(application + "-")),
+                new ResourceGrant(Action.WRITE, TRANSACTION.id(application)),
+                new ResourceGrant(Action.WRITE, TRANSACTION.prefix(application + "-")));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.cluster.ResourceId;
 import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
@@ -382,7 +383,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return TopicResidency.stored(node, folder);
     }
 

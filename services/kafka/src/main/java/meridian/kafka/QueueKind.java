@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.access.Permission.Action;
+import meridian.cluster.ResourceId;
 import meridian.cluster.VoterPlacement;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.kafka.delay.DelayRelay;
@@ -56,14 +59,15 @@ public final class QueueKind extends ResourceKind<QueueKind.Spec, ResourceKind.N
     }
 
     @Override
-    public List<String> parts(String name) {
+    public List<ResourceId> parts(String name) {
         return topics(name).stream().map(TopicKind.KIND::id).toList();
     }
 
     @Override
-    public List<String> grants(String name) {
+    public List<ResourceGrant> grants(String name) {
         return Stream.concat(
-                        topics(name).stream().map(topic -> "readwrite topic " + topic), Stream.of("read group " + name))
+                        topics(name).stream().map(topic -> TopicKind.KIND.grant(Action.READ_WRITE, topic)),
+                        Stream.of(new ResourceGrant(Action.READ, KafkaComponent.GROUP.id(name))))
                 .toList();
     }
 

@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import meridian.access.Permission.Action;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ApiCall;
+import meridian.component.ResourceGrant;
 import meridian.component.Topics;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
@@ -153,8 +155,8 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
     }
 
     @Override
-    public List<String> grants(String name) {
-        return List.of("readwrite topic " + name);
+    public List<ResourceGrant> grants(String name) {
+        return List.of(grant(Action.READ_WRITE, name));
     }
 
     @Override

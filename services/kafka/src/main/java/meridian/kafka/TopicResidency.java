@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
@@ -59,7 +60,7 @@ record TopicResidency(NodeContext node, Map<String, Object> connection, Decommis
     }
 
     /** Returns the ids of the topics that have a folder on this node, without the cluster's internal ones. */
-    static List<String> stored(NodeContext node, Path folder) {
+    static List<ResourceId> stored(NodeContext node, Path folder) {
         return node.environment().disk().walk(folder).stream()
                 .map(Path::getParent)
                 .distinct()

@@ -28,6 +28,8 @@ import meridian.base.Hashes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
@@ -104,6 +106,11 @@ final class TopicSource implements BackupSource {
     @Override
     public String kind() {
         return KIND;
+    }
+
+    @Override
+    public ResourceId resourceOf(String item) {
+        return ResourceType.TOPIC.id(item);
     }
 
     private RunningBroker running() {

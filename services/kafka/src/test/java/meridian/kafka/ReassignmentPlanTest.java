@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
+import meridian.component.Topics;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -139,7 +140,7 @@ class ReassignmentPlanTest {
     @Test
     void a_restricted_partition_moves_only_to_allowed_brokers_and_otherwise_keeps_its_lost_replica() {
         Map<Integer, Site> all = Map.of(1, Rack.parse(1, "eu"), 2, Rack.parse(2, "eu"), 3, Rack.parse(3, "us"));
-        ResidencyTable table = ResidencyTable.EMPTY.with("topics/orders", Residency.in(List.of("eu")), List.of());
+        ResidencyTable table = ResidencyTable.EMPTY.with(Topics.id("orders"), Residency.in(List.of("eu")), List.of());
         TopicPartition orders = new TopicPartition("orders", 0);
         ReassignmentPlan inside = new ReassignmentPlan(all, Map.of(orders, List.of(1, 2)), table);
 

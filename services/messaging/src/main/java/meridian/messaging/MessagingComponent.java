@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.access.Permission.Action;
 import meridian.base.Address;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -15,6 +17,7 @@ import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.ResourceGrant;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.api.ResourceKind;
@@ -44,8 +47,8 @@ public final class MessagingComponent implements Component<MessagingConfig> {
     }
 
     @Override
-    public List<String> applicationGrants(String application) {
-        return List.of("readwrite subject " + application + ".*");
+    public List<ResourceGrant> applicationGrants(String application) {
+        return List.of(new ResourceGrant(Action.READ_WRITE, ResourceType.SUBJECT.prefix(application + ".")));
     }
 
     @Override

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import meridian.access.Permission.Action;
 import meridian.base.Amount;
 import meridian.cluster.VoterPlacement;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.paxos.Content;
@@ -85,8 +87,8 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
     }
 
     @Override
-    public List<String> grants(String name) {
-        return List.of("admin database " + name);
+    public List<ResourceGrant> grants(String name) {
+        return List.of(grant(Action.ADMIN, name));
     }
 
     @Override

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Poll;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
@@ -30,6 +32,11 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
     @Override
     public String kind() {
         return "database";
+    }
+
+    @Override
+    public ResourceId resourceOf(String item) {
+        return ResourceType.DATABASE.id(item);
     }
 
     private Catalog catalog() {

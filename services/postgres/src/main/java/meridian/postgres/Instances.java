@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
@@ -177,7 +178,7 @@ final class Instances implements AutoCloseable {
     }
 
     /** Returns the ids of the databases that have a folder on this node. */
-    List<String> stored() {
+    List<ResourceId> stored() {
         return catalog().all().stream()
                 .filter(each -> node.environment().disk().exists(folder(each.id())))
                 .map(each -> DatabaseKind.KIND.id(each.name()))

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Job;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.BackupSource;
@@ -369,7 +370,7 @@ final class RunningPostgres implements RunningComponent {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return instances.stored();
     }
 }

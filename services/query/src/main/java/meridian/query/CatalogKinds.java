@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.access.Permission.Action;
 import meridian.analysis.ResultTable;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.component.api.ResourceKind.NoStatus;
@@ -97,8 +99,8 @@ public final class CatalogKinds {
         }
 
         @Override
-        public List<String> grants(String name) {
-            return List.of("read view " + name);
+        public List<ResourceGrant> grants(String name) {
+            return List.of(grant(Action.READ, name));
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.analysis.Task;
 import meridian.base.OnDemandTimer;
+import meridian.cluster.ResourceId;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.api.Request;
@@ -85,7 +86,7 @@ final class QueryJobs implements AutoCloseable {
      *
      * @param resources those that another node has seen the task read
      */
-    String submit(Request request, Task task, Set<String> resources, Consumer<QueryJob> afterwards) {
+    String submit(Request request, Task task, Set<ResourceId> resources, Consumer<QueryJob> afterwards) {
         if (config.workersMax() == 0) {
             throw new Refusal(NOT_FOUND, "This node runs no queries: see query.workers-max.");
         }
@@ -131,7 +132,7 @@ final class QueryJobs implements AutoCloseable {
     }
 
     /** Returns the ids of the resources that a job reads. The set grows while the job runs. */
-    Set<String> resources(String id) {
+    Set<ResourceId> resources(String id) {
         return Optional.ofNullable(open.get(id))
                 .map(job -> job.access.resources())
                 .orElse(Set.of());
@@ -244,7 +245,7 @@ final class QueryJobs implements AutoCloseable {
         return expired;
     }
 
-    List<String> cachedResources() {
+    List<ResourceId> cachedResources() {
         return sources.cache().resources();
     }
 

@@ -13,6 +13,7 @@ import meridian.analysis.Task;
 import meridian.analysis.TrainingOptions;
 import meridian.base.Disk;
 import meridian.base.Spelling;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Request;
@@ -99,7 +100,7 @@ final class QueryOperations {
         String source = limited(model.source());
         return jobs.start(request, options == null ? new Task.Import(source) : new Task.Train(source, options), job -> {
             request.require(ModelName.KIND, Action.ADMIN, model.name());
-            job.access.requireExportable("models/" + model.name());
+            job.access.requireExportable(ResourceType.MODEL.id(model.name()));
             QueryApi.Model stored =
                     sources.models().add(model, request.owner(), job.description(ModelCard.class), job.data);
             disk.replace(

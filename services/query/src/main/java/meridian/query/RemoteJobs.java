@@ -11,6 +11,7 @@ import meridian.analysis.Task;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Rpc;
 import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
@@ -30,7 +31,7 @@ final class RemoteJobs {
     private final Rpc<Fetch, Response> polls;
 
     /** @param resources those that the job is known to read. They make it move on only to regions that all of them allow */
-    private record Start(Bytes caller, Task task, Set<String> resources) {}
+    private record Start(Bytes caller, Task task, Set<ResourceId> resources) {}
 
     private record Fetch(Bytes caller, String id) {}
 
@@ -38,7 +39,7 @@ final class RemoteJobs {
     private record Response(
             QueryApi.@Nullable Status status,
             String error,
-            @Nullable Set<String> resources) {}
+            @Nullable Set<ResourceId> resources) {}
 
     /** A job on another node, which cancels it when it is no longer polled. */
     record Handle(NodeId node, QueryApi.Status last) {}
@@ -59,7 +60,7 @@ final class RemoteJobs {
 
     /** Polls a job for another node. An error can quote data too, so it also comes with the job's resources. */
     private Response respond(Bytes caller, Function<Request, String> idOfJob) {
-        Set<String> resources = Set.of();
+        Set<ResourceId> resources = Set.of();
         try {
             Request request = requestOf(caller);
             String id = idOfJob.apply(request);
@@ -91,7 +92,7 @@ final class RemoteJobs {
         Response response = rpc.call(on, request, TIMEOUT)
                 .exceptionally(e -> new Response(null, "The query failed on " + on + ": " + Tasks.messageOf(e), null))
                 .join();
-        job.access.requireServable(Objects.requireNonNullElse(response.resources, Set.<String>of()).stream());
+        job.access.requireServable(Objects.requireNonNullElse(response.resources, Set.<ResourceId>of()).stream());
         return new Handle(
                 on, Optional.ofNullable(response.status).orElseThrow(() -> new Refusal(REFUSED, response.error)));
     }

@@ -3,6 +3,7 @@ package meridian.query;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
+import meridian.cluster.ResourceId;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.ObjectCache;
@@ -80,7 +81,7 @@ final class RunningQuery implements RunningComponent {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return jobs.cachedResources();
     }
 }

@@ -27,6 +27,8 @@ import meridian.base.KeyRange;
 import meridian.base.Spelling;
 import meridian.cluster.Residencies;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectCache;
@@ -67,7 +69,7 @@ final class SourceAccess implements AutoCloseable {
     private int exports;
 
     /** The ids of the resources that the job has asked for. */
-    private final Set<String> resources = ConcurrentHashMap.newKeySet();
+    private final Set<ResourceId> resources = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<Residency> elsewhere = Optional.empty();
 
@@ -99,7 +101,7 @@ final class SourceAccess implements AutoCloseable {
                         || uses.stream().anyMatch(use -> denial(use).isPresent()));
     }
 
-    Set<String> resources() {
+    Set<ResourceId> resources() {
         return resources;
     }
 
@@ -109,13 +111,13 @@ final class SourceAccess implements AutoCloseable {
     }
 
     /** Adds resources that the job reads, here or on another node. It fails if a strict residency keeps one from passing this node. */
-    void requireServable(Stream<String> ids) {
+    void requireServable(Stream<ResourceId> ids) {
         ids.forEach(resources::add);
         resources.forEach(node.residencies()::requireServable);
     }
 
     /** Fails the job unless this node may store the content of these resources. */
-    private void requireResident(Stream<String> ids) {
+    private void requireResident(Stream<ResourceId> ids) {
         Residencies residencies = node.residencies();
         requireServable(ids);
         Residency common = resources.stream()
@@ -132,7 +134,7 @@ final class SourceAccess implements AutoCloseable {
     }
 
     /** Refuses to store what the job has made in a resource that is less restricted than its sources. */
-    void requireExportable(String to) {
+    void requireExportable(ResourceId to) {
         DataFlow.requireAllowed(
                 resources.stream().map(from -> new DataFlow(to, from, to)),
                 node.residencies().table());
@@ -213,7 +215,7 @@ final class SourceAccess implements AutoCloseable {
                         node.services().use(Connections.class).all().get(name))
                 .filter(Connection::isDatabase)
                 .orElseThrow(() -> missing(reference, "database connection \"" + name + "\""));
-        requireResident(found.databaseId().stream());
+        requireResident(found.postgresDatabase().map(ResourceType.DATABASE::id).stream());
         return found;
     }
 
@@ -312,7 +314,7 @@ final class SourceAccess implements AutoCloseable {
 
     private synchronized Optional<String> cached(String bucket, String key) {
         requireRunning();
-        String resource = sources.buckets().resourceOf(bucket, key);
+        ResourceId resource = sources.buckets().resourceOf(bucket, key);
         requireResident(Stream.of(resource));
         return node.services().use(ObjectSource.class).find(bucket, key).map(object -> {
             pinned.add(

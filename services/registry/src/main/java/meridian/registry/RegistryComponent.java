@@ -1,8 +1,10 @@
 package meridian.registry;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import meridian.access.Permission.Action;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -13,6 +15,7 @@ import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.ResourceGrant;
 import meridian.component.RunningComponent;
 import meridian.registry.RunningRegistry.Details;
 import meridian.registry.catalog.Permissions;
@@ -23,6 +26,8 @@ import meridian.server.config.Fields;
 
 /** Service discovery with Consul's HTTP API, DNS and health checks. */
 public final class RegistryComponent implements Component<RegistryConfig> {
+    private static final ResourceType KEY = new ResourceType("registry-key");
+
     @Override
     public String name() {
         return "registry";
@@ -39,14 +44,16 @@ public final class RegistryComponent implements Component<RegistryConfig> {
     }
 
     @Override
-    public List<String> applicationGrants(String application) {
-        return Stream.concat(
-                        Stream.of("readwrite service " + application, "readwrite service " + application + "-*"),
-                        // Spring Cloud reads its settings from these folders, for all applications and for this one.
-                        Stream.of("application", application)
-                                .flatMap(folder ->
-                                        Stream.of("/*", ",*").map(end -> "read registry-key config/" + folder + end)))
-                .toList();
+    public List<ResourceGrant> applicationGrants(String application) {
+        List<ResourceGrant> grants = new ArrayList<>();
+        grants.add(new ResourceGrant(Action.READ_WRITE, ResourceType.SERVICE.id(application)));
+        grants.add(new ResourceGrant(Action.READ_WRITE, ResourceType.SERVICE.prefix(application + "-")));
+        // Spring Cloud reads its settings from these folders, for all applications and for this one.
+        for (String folder : List.of("config/application", "config/" + application)) {
+            grants.add(new ResourceGrant(Action.READ, KEY.prefix(folder + "/")));
+            grants.add(new ResourceGrant(Action.READ, KEY.prefix(folder + ",")));
+        }
+        return grants;
     }
 
     @Override

@@ -16,6 +16,7 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.base.NodeId;
 import meridian.cluster.Jobs;
+import meridian.cluster.ResourceId;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -117,7 +118,7 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
     }
 
     @Override
-    public Collection<String> storedResources() {
+    public Collection<ResourceId> storedResources() {
         return Stream.concat(
                         spools().flatMap(Spools::applications).map(Tenants::id),
                         searcher.parts().cachedResources().stream())
@@ -181,7 +182,7 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
     }
 
     @Override
-    public void warning(String resource, String service, String message, Map<String, String> attributes) {
+    public void warning(ResourceId resource, String service, String message, Map<String, String> attributes) {
         tenants.ownerOfResource(resource)
                 .filter(application -> node.residencies()
                         .table()

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.access.Permission.Action;
 import meridian.base.Address;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -15,6 +17,7 @@ import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.ResourceGrant;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Telemetry;
@@ -29,6 +32,7 @@ import meridian.telemetry.spec.TelemetrySpec;
 
 /** The traces, logs and metrics of applications, over OTLP. It must start after the buckets and the pipelines, and before what it records. */
 public final class TelemetryComponent implements Component<TelemetryConfig> {
+    private static final ResourceType TENANT = new ResourceType(Telemetry.PERMISSION);
 
     @Override
     public String name() {
@@ -57,8 +61,8 @@ public final class TelemetryComponent implements Component<TelemetryConfig> {
 
     /** Autoscaling reads a metric with the application's role. */
     @Override
-    public List<String> applicationGrants(String application) {
-        return List.of("readwrite " + Telemetry.PERMISSION + " " + application);
+    public List<ResourceGrant> applicationGrants(String application) {
+        return List.of(new ResourceGrant(Action.READ_WRITE, TENANT.id(application)));
     }
 
     @Override

@@ -14,6 +14,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Poll;
 import meridian.base.SplitMix;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
 import meridian.server.Refusal;
@@ -29,7 +30,7 @@ record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFol
     private static final int BOUNDARY_MASK = 0xff;
 
     @Override
-    public String resourceOf(String item) {
+    public ResourceId resourceOf(String item) {
         return ResidencyTable.WHOLE_CLUSTER;
     }
 

@@ -440,7 +440,7 @@ public abstract class ComponentContract {
     private List<String> storedResources(int node) {
         ResidencyTable table = cluster().node(node).residencies().table();
         return cluster().component(node, storingComponent()).storedResources().stream()
-                .map(table::ownerOf)
+                .map(id -> table.ownerOf(id).toString())
                 .toList();
     }
 

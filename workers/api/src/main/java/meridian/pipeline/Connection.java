@@ -49,9 +49,9 @@ public record Connection(URI url, String secret, String header) implements Seria
         return url.getPath().substring(1);
     }
 
-    /** Returns the id that its database has if it is one of the cluster's own. A suffix after a dot selects the pooler or another database of that server. */
-    public Optional<String> databaseId() {
-        return isPostgres() ? Optional.of("databases/" + database().split("\\.", 2)[0]) : Optional.empty();
+    /** Returns the name that its database has if it is one of the cluster's own. A suffix after a dot selects the pooler or another database of that server. */
+    public Optional<String> postgresDatabase() {
+        return isPostgres() ? Optional.of(database().split("\\.", 2)[0]) : Optional.empty();
     }
 
     /** Without the secret. */

@@ -23,6 +23,8 @@ import meridian.access.AccessProblem;
 import meridian.access.Caller;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
 import meridian.component.AdminAuth;
@@ -53,7 +55,7 @@ public final class Api {
     private final NodeContext node;
     private final CallQuotas quotas;
     private final ClusterLocks locks;
-    private volatile Function<String, Optional<String>> applications = _ -> Optional.empty();
+    private volatile Function<ResourceId, Optional<String>> applications = _ -> Optional.empty();
     private final List<DataFlow.Source> flows = new CopyOnWriteArrayList<>();
     private volatile PortCheck ports = (_, _) -> Optional.empty();
     private volatile Optional<ResourceHandler<?, ?>> releases = Optional.empty();
@@ -158,19 +160,19 @@ public final class Api {
     }
 
     /** Sets the function that returns the name of the application that has a resource. */
-    public void findApplicationsWith(Function<String, Optional<String>> byResource) {
+    public void findApplicationsWith(Function<ResourceId, Optional<String>> byResource) {
         applications = byResource;
     }
 
     /** Returns the name of the application that has the resource. */
-    public Optional<String> applicationWith(String resource) {
+    public Optional<String> applicationWith(ResourceId resource) {
         return applications.apply(resource);
     }
 
-    Residency residencyOfApplicationWith(String resource) {
+    Residency residencyOfApplicationWith(ResourceId resource) {
         return applications
                 .apply(resource)
-                .map(name -> node.residencies().of(ResidencyTable.APPLICATIONS + name))
+                .map(name -> node.residencies().of(ResourceType.APPLICATION.id(name)))
                 .orElse(Residency.ANYWHERE);
     }
 
@@ -181,7 +183,8 @@ public final class Api {
 
     /** Returns the existing flows whose source or destination would get another residency with this table. */
     public Stream<DataFlow> flowsAffectedBy(ResidencyTable next) {
-        Predicate<String> changes = id -> !next.of(id).equals(node.residencies().of(id));
+        Predicate<ResourceId> changes =
+                id -> !next.of(id).equals(node.residencies().of(id));
         return next.entries().keySet().stream().noneMatch(changes)
                 ? Stream.empty()
                 : flows.stream()

@@ -3,6 +3,7 @@ package meridian.component.api;
 import java.util.Optional;
 import java.util.Set;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 
 /**
  * The creation or the update of a resource.
@@ -18,12 +19,17 @@ public record Change<S>(
         Optional<S> current,
         S wanted,
         boolean placed,
-        Set<String> declared,
+        Set<ResourceId> declared,
         Set<String> accounts,
         Residency residency) {
     /** Creates the change of a resource that has no residency. */
     public Change(
-            String name, Optional<S> current, S wanted, boolean placed, Set<String> declared, Set<String> accounts) {
+            String name,
+            Optional<S> current,
+            S wanted,
+            boolean placed,
+            Set<ResourceId> declared,
+            Set<String> accounts) {
         this(name, current, wanted, placed, declared, accounts, Residency.ANYWHERE);
     }
 }

@@ -5,14 +5,15 @@ import static meridian.server.Refusal.Code.REFUSED;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.server.Refusal;
 
 /**
- * A standing copy of content from one resource into another, by their ids.
+ * A standing copy of content from one resource into another.
  *
- * @param by the resource that copies, such as a pipeline
+ * @param by the resource that copies, such as a pipeline; or a description of the type {@link ResourceType#NONE}
  */
-public record DataFlow(String by, String from, String to) {
+public record DataFlow(ResourceId by, ResourceId from, ResourceId to) {
     /** Lists the flows that exist. It may block, and must not start an idle component. */
     public interface Source {
         /** @param table for flows that read from whatever matches a pattern */

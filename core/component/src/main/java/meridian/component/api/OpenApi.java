@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Invariant;
+import meridian.cluster.ResourceId;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
 import meridian.server.Json;
@@ -183,7 +184,7 @@ final class OpenApi {
     private JsonNode schemaOf(Type generic) {
         JavaType type = Json.MAPPER.constructType(generic);
         Class<?> raw = type.getRawClass();
-        if (raw == String.class || raw == Bytes.class || raw == byte[].class) {
+        if (raw == String.class || raw == ResourceId.class || raw == Bytes.class || raw == byte[].class) {
             return typed("string");
         } else if (type.isMapLikeType()) {
             return typed("object").set("additionalProperties", schemaOf(type.getContentType()));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Site;
 import meridian.server.Json;
 import meridian.server.config.Fields;
@@ -19,9 +20,9 @@ public final class ResidencyKeys {
     public static final Set<String> ALL = Set.of(REGIONS, STRICT, EXPORTS);
 
     private static final String ANYWHERE = Residency.ANYWHERE.describe();
-    private static final Kind<String> ID = Kind.of("a resource, such as topics/totals", "topics/totals", text -> {
+    private static final Kind<ResourceId> ID = Kind.of("a resource, such as topics/totals", "topics/totals", text -> {
         Declaration.require(text.matches("[a-z-]+/\\S{1,250}"), "is not the kind of a resource, a slash and its name");
-        return text;
+        return ResourceId.parse(text);
     });
 
     private ResidencyKeys() {}
@@ -34,7 +35,7 @@ public final class ResidencyKeys {
                 STRICT,
                 Kinds.YES_OR_NO,
                 "Nodes in other regions refuse its clients, instead of forwarding their requests.");
-        List<String> exports = fields.values(
+        List<ResourceId> exports = fields.values(
                 EXPORTS,
                 ID,
                 "The less restricted resources that its content may be copied into, such as topics/totals.");

@@ -22,6 +22,7 @@ import meridian.access.Authorizer;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Survival;
 import meridian.cluster.SystemState;
 import meridian.cluster.VoterPlacement;
@@ -245,12 +246,15 @@ public final class ResourceHandler<S, T> {
             // Other regions may need another placement.
             conflicts.keySet().removeAll(Set.of(Declaration.HOME, Declaration.SURVIVE));
         }
-        String id = kind.id(change.name());
-        String owner = node.residencies().table().ownerOf(id);
-        Denials.ofRoot(request.user())
-                .or(() -> Optional.of("it has the residency of " + owner).filter(_ -> !owner.equals(id)))
-                .or(() -> ResidencyKeys.unknownRegion(change.residency(), before, Declaration.sites(node.cluster())))
-                .ifPresent(problem -> conflicts.put(ResidencyKeys.REGIONS, problem));
+        ResourceId id = kind.id(change.name());
+        ResourceId owner = node.residencies().table().ownerOf(id);
+        Optional<String> problem = Denials.ofRoot(request.user());
+        if (problem.isEmpty()) {
+            problem = owner.equals(id)
+                    ? ResidencyKeys.unknownRegion(change.residency(), before, Declaration.sites(node.cluster()))
+                    : Optional.of("it has the residency of " + owner);
+        }
+        problem.ifPresent(text -> conflicts.put(ResidencyKeys.REGIONS, text));
         return conflicts;
     }
 

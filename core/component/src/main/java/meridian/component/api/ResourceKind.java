@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import meridian.access.Permission;
 import meridian.base.Address;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
+import meridian.component.ResourceGrant;
 import meridian.server.Refusal;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
@@ -164,7 +168,7 @@ public abstract class ResourceKind<S, T> {
     }
 
     /** Returns the {@link #id ids} of the resources that this one consists of. An application file cannot declare them separately. */
-    public List<String> parts(String name) {
+    public List<ResourceId> parts(String name) {
         return List.of();
     }
 
@@ -173,14 +177,19 @@ public abstract class ResourceKind<S, T> {
         return false;
     }
 
-    /** Returns the ids that share the resource's residency; one that ends with {@code *} is a prefix. */
-    public List<String> residencyParts(String name) {
+    /** Returns the ids that share the resource's residency, which may be prefixes. */
+    public List<ResourceId> residencyParts(String name) {
         return parts(name);
     }
 
-    /** Returns what an application's role may do with the resource, such as {@code readwrite topic orders}. */
-    public List<String> grants(String name) {
+    /** Returns what an application's role may do with the resource. */
+    public List<ResourceGrant> grants(String name) {
         return List.of();
+    }
+
+    /** Returns a grant whose permission has the name of the resource. */
+    public final ResourceGrant grant(Permission.Action action, String name) {
+        return new ResourceGrant(action, id(name), permission, name);
     }
 
     /**
@@ -204,9 +213,13 @@ public abstract class ResourceKind<S, T> {
      */
     public void configureDev(ObjectNode configuration, Path folder) {}
 
-    /** Returns a resource's id in an application, such as {@code topics/orders}. */
-    public final String id(String name) {
-        return section() + "/" + name;
+    public final ResourceType type() {
+        return new ResourceType(section());
+    }
+
+    /** Returns a resource's id, such as {@code topics/orders}. */
+    public final ResourceId id(String name) {
+        return type().id(name);
     }
 
     /** Returns a resource's name in messages, such as {@code topic "orders"}. */

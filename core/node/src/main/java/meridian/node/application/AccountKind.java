@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.component.Component;
+import meridian.component.ResourceGrant;
 import meridian.component.ResourceKinds;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
@@ -22,20 +23,20 @@ final class AccountKind extends ResourceKind<AccountKind.Spec, ResourceKind.NoSt
     private static final Pattern GRANT = Pattern.compile("(read|write|readwrite|admin) (?!keys )(\\S+) (\\S+)");
 
     private final ResourceKinds kinds;
-    private final List<String> implied;
+    private final List<ResourceGrant> implied;
 
     /** @param grants sorted */
     record Spec(List<String> grants) {}
 
     /** @param implied the grants for the application's resources */
-    AccountKind(List<Component<?>> components, List<String> implied) {
+    AccountKind(List<Component<?>> components, List<ResourceGrant> implied) {
         super("role", "role", "", NoStatus.class);
         this.kinds = ResourceKinds.of(components.stream());
         this.implied = implied;
     }
 
     /** Returns a new list with the grants that every application has. */
-    static List<String> defaults(List<Component<?>> components, String application) {
+    static List<ResourceGrant> defaults(List<Component<?>> components, String application) {
         return components.stream()
                 .flatMap(each -> each.applicationGrants(application).stream())
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -58,7 +59,7 @@ final class AccountKind extends ResourceKind<AccountKind.Spec, ResourceKind.NoSt
                 });
         Map<String, String> byResource = new HashMap<>();
         Stream.concat(
-                        implied.stream(),
+                        implied.stream().map(ResourceGrant::toString),
                         fields
                                 .values(
                                         "grants",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.cluster.ResourceId;
 import meridian.command.ApiCall;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +61,9 @@ public final class ApplicationApi {
             String name,
             String home,
             String survive,
-            Set<String> resources,
+            Set<ResourceId> resources,
             @Nullable Long createdMillis) {
-        Application(String name, String home, String survive, Set<String> resources) {
+        Application(String name, String home, String survive, Set<ResourceId> resources) {
             this(name, home, survive, resources, null);
         }
 
@@ -70,7 +71,7 @@ public final class ApplicationApi {
             return new Application(name, home, survive, resources, millis);
         }
 
-        Application with(Set<String> others) {
+        Application with(Set<ResourceId> others) {
             return new Application(name, home, survive, others, createdMillis);
         }
     }
@@ -113,7 +114,7 @@ public final class ApplicationApi {
      *
      * @param values the removed ones begin with a minus, and the added ones with a plus
      */
-    public record Difference(Verb verb, String resource, String label, boolean deletesData, List<String> values) {
+    public record Difference(Verb verb, ResourceId resource, String label, boolean deletesData, List<String> values) {
         /** Returns it as {@code diff} prints it. */
         public Stream<String> lines() {
             return Stream.concat(

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -204,7 +205,7 @@ public final class ApplicationFile {
         return hasValidPlacement;
     }
 
-    Application application(Set<String> resources) {
+    Application application(Set<ResourceId> resources) {
         return new Application(name, placement.home(), placement.survival().word(), resources);
     }
 

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.cluster.JsonRow;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.SystemState;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -292,7 +293,7 @@ public final class Applications implements AutoCloseable {
             row.put(txn, Inventory.of(row.get(txn)).without(name));
             runsOf(name).delete(txn);
         });
-        node.residencies().delete(ResidencyTable.APPLICATIONS + name);
+        node.residencies().delete(ResourceType.APPLICATION.id(name));
     }
 
     private List<Step> steps(ApplyPlan plan, Request request, ApplicationApi.Apply options) {
@@ -377,7 +378,7 @@ public final class Applications implements AutoCloseable {
         }
     }
 
-    private void change(Application application, BiConsumer<Set<String>, Set<String>> change) {
+    private void change(Application application, BiConsumer<Set<ResourceId>, Set<ResourceId>> change) {
         Application ifNew = application.createdAt(node.environment().clock().unixMillis());
         node.state().update(txn -> row.put(txn, Inventory.of(row.get(txn)).changed(ifNew, change)));
     }

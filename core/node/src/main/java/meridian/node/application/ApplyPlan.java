@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.cluster.Residency;
+import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Change;
 import meridian.component.api.Declaration;
 import meridian.component.api.Request;
@@ -35,7 +37,7 @@ final class ApplyPlan {
     private final DeclaredPorts ports;
     private final ResidencyPlan residency;
     private final Map<Resource<?, ?>, List<String>> created = new LinkedHashMap<>();
-    private final Map<String, String> wholeByPart = new HashMap<>();
+    private final Map<ResourceId, String> wholeByPart = new HashMap<>();
     private final List<ResourceChange<?>> declared = new ArrayList<>();
     private final List<ResourceChange<?>> removed = new ArrayList<>();
 
@@ -44,13 +46,13 @@ final class ApplyPlan {
         SequencedMap<ResourceKind<?, ?>, List<Declaration>> sections = new LinkedHashMap<>();
         ApplicationFile.kindsOf(node.report().components())
                 .forEach(kind -> sections.put(kind, file.declarations(kind)));
-        List<String> grants = AccountKind.defaults(node.report().components(), file.name());
+        List<ResourceGrant> grants = AccountKind.defaults(node.report().components(), file.name());
         sections.forEach((kind, all) -> all.forEach(each -> grants.addAll(kind.grants(each.name()))));
         AccountResource role =
                 new AccountResource(node, new AccountKind(node.report().components(), grants));
         // First, because processes start with its user.
         sections.putFirst(role.kind(), file.declarations(role.kind()));
-        Set<String> ids = new TreeSet<>();
+        Set<ResourceId> ids = new TreeSet<>();
         sections.forEach((kind, all) -> all.forEach(each -> ids.add(kind.id(each.name()))));
         this.file = file;
         this.request = request;
@@ -58,7 +60,7 @@ final class ApplyPlan {
         this.application = file.application(ids);
         this.ports = ports;
         this.residency = new ResidencyPlan(file, node);
-        Set<String> known = new HashSet<>(ids);
+        Set<ResourceId> known = new HashSet<>(ids);
         inventory.applications().forEach(each -> known.addAll(each.resources()));
         sections.keySet()
                 .forEach(kind -> namesOf(kind, known)
@@ -105,9 +107,8 @@ final class ApplyPlan {
     }
 
     /** Returns the names in those ids that are of this kind. */
-    static Stream<String> namesOf(ResourceKind<?, ?> kind, Set<String> ids) {
-        String prefix = kind.id("");
-        return ids.stream().filter(id -> id.startsWith(prefix)).map(id -> id.substring(prefix.length()));
+    static Stream<String> namesOf(ResourceKind<?, ?> kind, Set<ResourceId> ids) {
+        return ids.stream().filter(id -> id.is(kind.type())).map(ResourceId::name);
     }
 
     private List<String> undeclared(ResourceKind<?, ?> kind) {

@@ -9,9 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
+import meridian.component.ResourceGrant;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResidencyKeys;
 import meridian.component.api.Resource;
@@ -30,12 +32,12 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         ObjectNode file = Json.object().put("name", name);
         ObjectNode inherited =
                 Json.object().put(Declaration.HOME, application.home()).put(Declaration.SURVIVE, application.survive());
-        ObjectNode residency = ResidencyKeys.write(node.residencies().of(ResidencyTable.APPLICATIONS + name));
+        ObjectNode residency = ResidencyKeys.write(node.residencies().of(ResourceType.APPLICATION.id(name)));
         inherited.setAll(residency);
         file.setAll(inherited);
-        List<String> implied = AccountKind.defaults(node.report().components(), name);
+        List<ResourceGrant> implied = AccountKind.defaults(node.report().components(), name);
         List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
-        Set<String> parts = kinds.stream()
+        Set<ResourceId> parts = kinds.stream()
                 .filter(_ -> wanted.all())
                 .flatMap(kind -> node.api().find(kind).stream())
                 .flatMap(handler ->
@@ -60,7 +62,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         new AccountResource(node, role)
                 .find(name)
                 .map(spec -> spec.grants().stream()
-                        .filter(grant -> !implied.contains(grant))
+                        .filter(grant -> implied.stream()
+                                .noneMatch(each -> each.toString().equals(grant)))
                         .toList())
                 .filter(grants -> !grants.isEmpty())
                 .ifPresent(grants -> file.putObject(role.section()).set("grants", Json.tree(grants)));
@@ -82,7 +85,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 wanted.name(), home, ApplicationFile.bestSurvival(home, sites).word(), Set.of());
     }
 
-    private <S> Map<String, ObjectNode> read(ResourceHandler<S, ?> handler, Set<String> parts) {
+    private <S> Map<String, ObjectNode> read(ResourceHandler<S, ?> handler, Set<ResourceId> parts) {
         Resource<S, ?> resource = handler.resource();
         ResourceKind<S, ?> kind = resource.kind();
         Stream<String> names = wanted.all()

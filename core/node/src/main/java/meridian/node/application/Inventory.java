@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import meridian.cluster.ResourceId;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Refusal;
 
@@ -34,12 +35,12 @@ record Inventory(List<Application> applications) {
         return applications.stream().filter(each -> !each.name().equals(name)).toArray(Application[]::new);
     }
 
-    Set<String> resourcesOf(String name) {
+    Set<ResourceId> resourcesOf(String name) {
         return find(name).map(Application::resources).orElse(Set.of());
     }
 
     /** Returns the application other than this one that has the resource. */
-    Optional<String> otherOwner(String name, String resource) {
+    Optional<String> otherOwner(String name, ResourceId resource) {
         return applications.stream()
                 .filter(each -> !each.name().equals(name) && each.resources().contains(resource))
                 .map(Application::name)
@@ -47,9 +48,9 @@ record Inventory(List<Application> applications) {
     }
 
     /** Returns the next value of the row, after adding the application's resources to those that it has, or removing them. */
-    Application[] changed(Application application, BiConsumer<Set<String>, Set<String>> change) {
+    Application[] changed(Application application, BiConsumer<Set<ResourceId>, Set<ResourceId>> change) {
         String name = application.name();
-        Set<String> resources = new TreeSet<>(resourcesOf(name));
+        Set<ResourceId> resources = new TreeSet<>(resourcesOf(name));
         change.accept(resources, application.resources());
         resources.forEach(
                 id -> Refusal.unless(otherOwner(name, id).isEmpty(), REFUSED, id + " belongs to another application."));

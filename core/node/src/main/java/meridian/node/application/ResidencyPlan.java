@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
+import meridian.component.ResourceGrant;
 import meridian.component.api.DataFlow;
 import meridian.component.api.Declaration;
 import meridian.component.api.Denials;
@@ -19,20 +22,20 @@ import meridian.server.config.Tree;
 final class ResidencyPlan {
     private final ApplicationFile file;
     private final NodeContext node;
-    private final String id;
+    private final ResourceId id;
     private final Residency current;
 
     ResidencyPlan(ApplicationFile file, NodeContext node) {
         this.file = file;
         this.node = node;
-        this.id = ResidencyTable.APPLICATIONS + file.name();
+        this.id = ResourceType.APPLICATION.id(file.name());
         this.current = node.residencies().of(id);
     }
 
     /** The names that every application's role may use are parts of it, such as {@code cache/shop:*}. */
-    private List<String> parts() {
+    private List<ResourceId> parts() {
         return AccountKind.defaults(node.report().components(), file.name()).stream()
-                .map(grant -> grant.split(" ", 2)[1].replace(' ', '/'))
+                .map(ResourceGrant::resource)
                 .toList();
     }
 
@@ -45,13 +48,11 @@ final class ResidencyPlan {
     }
 
     Stream<ApplicationApi.Difference> differences() {
-        return Stream.of(new ApplicationApi.Difference(
-                        ApplicationApi.Verb.UPDATE,
-                        id,
-                        label(),
-                        false,
-                        ValueDiff.compare(ResidencyKeys.write(current), ResidencyKeys.write(file.residency()))))
-                .filter(_ -> isNeeded());
+        if (!isNeeded()) {
+            return Stream.empty();
+        }
+        List<String> values = ValueDiff.compare(ResidencyKeys.write(current), ResidencyKeys.write(file.residency()));
+        return Stream.of(new ApplicationApi.Difference(ApplicationApi.Verb.UPDATE, id, label(), false, values));
     }
 
     /** Even a new application can have content: its builds, secrets and cache keys may precede it. */
@@ -98,7 +99,7 @@ final class ResidencyPlan {
             report(change.flows(next), next, file.nodeOf(change.kind(), change.name()));
         }
         // A pipeline that has left the file keeps running, unless its data is deleted.
-        Set<String> replaced = Stream.concat(
+        Set<ResourceId> replaced = Stream.concat(
                         declared.stream(), removed.stream().filter(change -> !change.deletesData()))
                 .map(ResourceChange::id)
                 .collect(Collectors.toSet());

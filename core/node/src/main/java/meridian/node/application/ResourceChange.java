@@ -14,6 +14,7 @@ import meridian.access.Authorizer;
 import meridian.base.Poll;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.api.Change;
 import meridian.component.api.DataFlow;
 import meridian.component.api.Releases;
@@ -51,7 +52,7 @@ record ResourceChange<S>(
         return current.map(kind()::keys).orElseGet(Json::object);
     }
 
-    String id() {
+    ResourceId id() {
         return kind().id(name);
     }
 

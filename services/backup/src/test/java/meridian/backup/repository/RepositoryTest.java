@@ -26,6 +26,8 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.Machine;
 import meridian.base.Randomness;
+import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.s3.StorageLocation;
 import meridian.server.Refusal;
@@ -45,6 +47,11 @@ class RepositoryTest {
     private int day;
 
     private record Source(Consumer<BackupSource.Records> content) implements BackupSource, BackupWriter.Listener {
+        @Override
+        public ResourceId resourceOf(String item) {
+            return ResidencyTable.WHOLE_CLUSTER;
+        }
+
         @Override
         public String kind() {
             return "thing";

@@ -15,6 +15,7 @@ import meridian.base.Bytes;
 import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Slot;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
 import meridian.server.Refusal;
@@ -28,7 +29,7 @@ record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<Entr
     private static final int RESTORED_AT_ONCE = 256 << 10;
 
     @Override
-    public String resourceOf(String item) {
+    public ResourceId resourceOf(String item) {
         return ResidencyTable.WHOLE_CLUSTER;
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.cluster.ResourceId;
 import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
@@ -130,7 +131,8 @@ public final class AppCommands {
         @Mixin
         private final Output output = new Output(screen);
 
-        private record Row(String name, String home, String survive, Set<String> resources, DeployApi.Status status) {}
+        private record Row(
+                String name, String home, String survive, Set<ResourceId> resources, DeployApi.Status status) {}
 
         @Override
         protected void run(ClusterConnection cluster) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.StoredTexts;
 import meridian.deploy.state.DeployState;
@@ -32,7 +32,7 @@ public record RunCommands(NodeContext node, DeployState state, Predicate<String>
     private static final long KEPT_MILLIS = 600_000;
 
     private StoredTexts texts(String application) {
-        return new StoredTexts(node, ResidencyTable.APPLICATIONS + application);
+        return new StoredTexts(node, ResourceType.APPLICATION.id(application));
     }
 
     /** Returns the command for the row of the run. */

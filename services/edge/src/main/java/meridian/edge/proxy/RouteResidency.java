@@ -4,11 +4,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.edge.route.RouteConfig;
 
 /** Finds the residencies of what a route serves. A gateway outside one of them neither caches nor logs its requests. */
 public final class RouteResidency {
-    private static final String COLLECTOR = "endpoints/tracing";
+    private static final ResourceId COLLECTOR = ResourceType.ENDPOINT.id("tracing");
 
     private final Residencies residencies;
     private volatile Map<String, String> applications = Map.of();
@@ -23,13 +25,13 @@ public final class RouteResidency {
     }
 
     /** Returns the ids of the resources whose content the route serves. */
-    public Stream<String> resourcesOf(RouteConfig route) {
+    public Stream<ResourceId> resourcesOf(RouteConfig route) {
         return Stream.concat(
-                route.bucket().map("buckets/"::concat).stream(),
+                route.bucket().map(ResourceType.BUCKET::id).stream(),
                 route.services()
                         .map(service -> applications.containsKey(service)
-                                ? ResidencyTable.APPLICATIONS + applications.get(service)
-                                : "service/" + service));
+                                ? ResourceType.APPLICATION.id(applications.get(service))
+                                : ResourceType.SERVICE.id(service)));
     }
 
     boolean mayStore(RouteConfig route) {

@@ -27,6 +27,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -79,7 +80,9 @@ public final class Blobs {
     }
 
     public ChunkPlacement placement(String bucket, String home) {
-        return planner().within(residencies().of(BlobOwner.BUCKETS + bucket)).placement(home, 1);
+        return planner()
+                .within(residencies().of(ResourceType.BUCKET.id(bucket)))
+                .placement(home, 1);
     }
 
     public ResidencyTable residencies() {

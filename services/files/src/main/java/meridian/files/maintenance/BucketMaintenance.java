@@ -15,6 +15,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.Topics;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
@@ -192,7 +193,7 @@ public record BucketMaintenance(ObjectStore objects) {
     }
 
     private record Notification(String topic, String id, ObjectName object, Bytes value) {
-        String source() {
+        ResourceId source() {
             return BlobOwner.resourceOf(object);
         }
 

@@ -6,6 +6,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
@@ -34,7 +35,7 @@ public record BodyPart(Blob blob, BlobOwner owner, Digests digests, long written
     public Bytes encode() {
         ByteWriter out = blob.id().write(RowFormat.writer()).varint(blob.size());
         return digests.write(out.list(blob.nodes(), node -> out.text(node.name()))
-                        .text(owner.resource())
+                        .text(owner.resource().toString())
                         .text(owner.home()))
                 .varint(writtenMillis)
                 .varint(size)
@@ -44,7 +45,12 @@ public record BodyPart(Blob blob, BlobOwner owner, Digests digests, long written
     public static BodyPart of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
         Blob blob = new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text())));
-        return new BodyPart(blob, new BlobOwner(in.text(), in.text()), Digests.read(in), in.varint(), in.varint());
+        return new BodyPart(
+                blob,
+                new BlobOwner(ResourceId.parse(in.text()), in.text()),
+                Digests.read(in),
+                in.varint(),
+                in.varint());
     }
 
     /** Deletes the parts of a body, and returns their size. */

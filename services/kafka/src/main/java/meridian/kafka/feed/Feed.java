@@ -15,6 +15,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
 import meridian.component.Topics;
 import meridian.kafka.HomeAssignment;
 import meridian.kafka.security.BrokerContext;
@@ -256,7 +257,7 @@ final class Feed implements AutoCloseable {
 
     private ProducerRecord<byte[], byte[]> route(Admin admin, Change change, ProducerRecord<byte[], byte[]> message)
             throws InterruptedException, ExecutionException {
-        String space = Spaces.id(source.space());
+        ResourceId space = Spaces.id(source.space());
         String error = exists(admin, message.topic())
                 ? residencies()
                         .exportRefusal(space, Topics.id(message.topic()))

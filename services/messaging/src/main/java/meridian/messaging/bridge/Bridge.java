@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
 import meridian.component.api.DataFlow;
@@ -30,10 +32,10 @@ public record Bridge(String name, String subject, String topic, boolean toTopic,
 
     /** A pattern that begins with a wildcard can match the subjects of every application. */
     Stream<DataFlow> flows(ResidencyTable table) {
-        String id = BridgeKind.KIND.id(name);
-        Stream<String> subjects = subject.startsWith("*.") || subject.equals(">")
-                ? table.restricted(ResidencyTable.APPLICATIONS).stream().map(ResidencyTable.APPLICATIONS::concat)
-                : Stream.of(Rights.KIND + "/" + subject);
+        ResourceId id = BridgeKind.KIND.id(name);
+        Stream<ResourceId> subjects = subject.startsWith("*.") || subject.equals(">")
+                ? table.restricted(ResourceType.APPLICATION).stream().map(ResourceType.APPLICATION::id)
+                : Stream.of(ResourceType.SUBJECT.id(subject));
         return subjects.map(
                 each -> toTopic ? new DataFlow(id, each, Topics.id(topic)) : new DataFlow(id, Topics.id(topic), each));
     }

@@ -18,6 +18,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.component.api.Change;
@@ -167,7 +168,7 @@ public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State
         Bridge bridge = change.wanted().bridge(change.name(), request.owner());
         request.require(bridge.name(), Denials.of(request.user(), bridge.permissions()));
         Refusal.unless(
-                change.declared().contains("topics/" + bridge.topic())
+                change.declared().contains(ResourceType.TOPIC.id(bridge.topic()))
                         || bridge.topics(node).list().containsKey(bridge.topic()),
                 REFUSED,
                 "There is no topic \"" + bridge.topic() + "\".");

@@ -16,6 +16,7 @@ import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.ShrinkingMap;
+import meridian.cluster.ResourceType;
 import meridian.component.Formats;
 import meridian.messaging.route.Broker;
 import meridian.messaging.route.Interest;
@@ -352,7 +353,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
                         rights.name(),
                         arrival.address().toString(),
                         "Messaging/" + action,
-                        broker.node().residencies().loggable(Rights.KIND + "/" + target, target),
+                        broker.node().residencies().loggable(ResourceType.SUBJECT.id(target), target),
                         AuditEntry.Outcome.REFUSED,
                         "permission denied"));
     }

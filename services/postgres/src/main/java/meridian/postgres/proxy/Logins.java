@@ -7,6 +7,7 @@ import meridian.access.AccessProblem;
 import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.postgres.server.Login;
 import meridian.server.PortConfig;
@@ -96,7 +97,7 @@ record Logins(NodeContext node, PortConfig port) {
                     hello,
                     SqlState.INSUFFICIENT_PRIVILEGE.because("permission denied for database \"" + database + "\""));
         }
-        node.residencies().strictRefusal("databases/" + database).ifPresent(reason -> {
+        node.residencies().strictRefusal(ResourceType.DATABASE.id(database)).ifPresent(reason -> {
             throw SqlState.INVALID_AUTHORIZATION.because(reason);
         });
         SqlState.INVALID_AUTHORIZATION.unless(

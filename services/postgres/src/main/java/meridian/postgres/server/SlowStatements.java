@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.OnDemandTimer;
+import meridian.cluster.ResourceId;
 import meridian.component.ComponentServices;
 import meridian.component.Telemetry;
 import meridian.server.Supervisor;
@@ -39,13 +40,19 @@ public final class SlowStatements {
     }
 
     /** Passes them to the telemetry of the application that has this resource. */
-    public static SlowStatements recordedFor(String resource, ComponentServices services) {
+    public static SlowStatements recordedFor(ResourceId resource, ComponentServices services) {
         return new SlowStatements(slow -> services.find(Telemetry.class)
                 .ifPresent(telemetry -> telemetry.warning(
                         resource,
                         "postgres",
                         "Slow statement, " + slow.millis + " ms: " + slow.text,
-                        Map.of("meridian.resource", resource, "db.user", slow.user, "duration_ms", slow.millis))));
+                        Map.of(
+                                "meridian.resource",
+                                resource.toString(),
+                                "db.user",
+                                slow.user,
+                                "duration_ms",
+                                slow.millis))));
     }
 
     synchronized void accept(String line) {

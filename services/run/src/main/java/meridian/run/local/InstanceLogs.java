@@ -22,6 +22,8 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.LineLog;
 import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
@@ -143,11 +145,11 @@ final class InstanceLogs implements Logs, AutoCloseable {
     }
 
     /** Returns the id of the resource whose residency applies to the output of a target. */
-    private String ownerOf(GroupName group) {
+    private ResourceId ownerOf(GroupName group) {
         Optional<String> application = group.application() == null
                 ? applicationOfTarget.apply(group.name())
                 : Optional.of(group.application());
-        return application.map(ResidencyTable.APPLICATIONS::concat).orElse(ResidencyTable.WHOLE_CLUSTER);
+        return application.map(ResourceType.APPLICATION::id).orElse(ResidencyTable.WHOLE_CLUSTER);
     }
 
     @Override

@@ -12,6 +12,8 @@ import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission.Action;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
 import meridian.component.api.Denials;
@@ -35,7 +37,7 @@ public record Intake(
         Counters counters,
         ResidencyRelay relay) {
     /** The id of {@code telemetry.forward} in the exports of a residency. */
-    private static final String FORWARD = "endpoints/telemetry";
+    private static final ResourceId FORWARD = ResourceType.ENDPOINT.id("telemetry");
 
     /** The header that names a request's application. An application's own user needs none, nor does a user with the role of one application. */
     public static final String APPLICATION_HEADER = "meridian-application";

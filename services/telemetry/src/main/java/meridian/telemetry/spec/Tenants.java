@@ -15,7 +15,8 @@ import meridian.access.Permission.Action;
 import meridian.base.Amount;
 import meridian.base.Bytes;
 import meridian.cluster.JsonRow;
-import meridian.cluster.ResidencyTable;
+import meridian.cluster.ResourceId;
+import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
 import meridian.component.api.Change;
@@ -90,11 +91,11 @@ public final class Tenants implements Resource<TelemetrySpec, ResourceKind.NoSta
                 .orElse(0L);
     }
 
-    public static String id(String application) {
-        return ResidencyTable.APPLICATIONS + application;
+    public static ResourceId id(String application) {
+        return ResourceType.APPLICATION.id(application);
     }
 
-    public Optional<String> ownerOfResource(String id) {
+    public Optional<String> ownerOfResource(ResourceId id) {
         return applications.entrySet().stream()
                 .filter(each -> each.getValue().resources().contains(id))
                 .map(Map.Entry::getKey)

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.cluster.ResourceId;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectCache;
@@ -204,7 +205,7 @@ public final class PartStore {
         var _ = cache.evictUnused();
     }
 
-    public List<String> cachedResources() {
+    public List<ResourceId> cachedResources() {
         return cache.resources();
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.cluster.Residencies;
+import meridian.cluster.ResourceId;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.server.Json;
@@ -43,7 +44,7 @@ public final class Scans {
     }
 
     <R> R run(PipeRpc.Method<Scan, R> method, List<Part> chosen, Function<List<String>, Scan> ofFiles) {
-        String id = Tenants.id(chosen.getFirst().application());
+        ResourceId id = Tenants.id(chosen.getFirst().application());
         if (residencies.allowsHere(id)) {
             return parts.withFiles(chosen, files -> worker.call(method, ofFiles.apply(files)));
         }
