@@ -32,7 +32,7 @@ class DeclarationsTest {
     /** These use the word for something else, or name a key that clients write. */
     private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
             "cache",
-            Set.of("ResidencyTable.java"),
+            Set.of("ResourceType.java"),
             "files",
             Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
             "time",

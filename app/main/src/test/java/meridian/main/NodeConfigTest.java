@@ -738,7 +738,7 @@ class NodeConfigTest {
                             - {id: n1, peer: "127.0.0.1:1", client: "http://127.0.0.1:2", metrics: "http://127.0.0.1:3"}
                         """))
                 .containsExactly(
-                        "line 1: cluster.members: it lists [n1], but not node.id 'n4': add this node or correct node.id");
+                        "line 3: cluster.members: it lists [n1], but not node.id 'n4': add this node or correct node.id");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
+import meridian.cluster.ResourceId;
 import meridian.deploy.state.Release;
 import meridian.pipeline.Progress;
 import meridian.query.QueryApi;
@@ -170,6 +171,7 @@ class StoredFormatsTest {
                 items.stream().map(StoredFormatsTest::describe).toList().toString();
             case Object[] items -> describe(Arrays.asList(items));
             case Enum<?> constant -> constant.name();
+            case ResourceId id -> describe(id.toString());
             case Object own when own.getClass().isHidden() -> "function";
             case Object own
             when own.getClass().getName().startsWith("meridian.") ->
