@@ -50,7 +50,7 @@ public final class Api {
     public static final ApiCall<ApiCall.None, String> CURRENT_USER = ApiCall.of(
             "GET session/user", "Returns the name of your user; empty while access control is off.", String.class);
 
-    private static final int NAME_LENGTH_MAX = 512;
+    static final int NAME_LENGTH_MAX = 512;
 
     private final NodeContext node;
     private final CallQuotas quotas;

@@ -28,16 +28,11 @@ public record Declaration(
     public static final String HOME = "home";
     public static final String SURVIVE = "survive";
 
-    public static final Kind<Survival> SURVIVAL = new Kind<>(
-            "one of region, zone, none",
-            "none",
-            "string",
-            List.of("region", "zone", "none"),
-            word -> {
+    public static final Kind<Survival> SURVIVAL =
+            new Kind<>("one of region, zone, none", "none", "string", List.of("region", "zone", "none"), word -> {
                 require(!word.equals(Survival.NODE.word()), "is for internal spaces");
                 return Survival.parse(word);
-            },
-            "");
+            });
 
     static final Declaration EXAMPLE =
             new Declaration("", Tree.EMPTY, new VoterPlacement("", Survival.NONE), List.of(), false);

@@ -20,11 +20,25 @@ import meridian.cluster.ResourceId;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
 import meridian.server.Json;
+import meridian.server.Refusal;
+import meridian.server.config.Description;
+import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the OpenAPI document from the declarations of resources and calls. */
 final class OpenApi {
     private static final String SCHEMAS = "#/components/schemas/";
+    private static final String RESPONSES = "#/components/responses/";
+
+    /** The errors that the caller can remedy. An operation lists those that it can have, and leaves the others to its default. */
+    private static final Map<Refusal.Code, String> ERRORS = new TreeMap<>(Map.of(
+            Refusal.Code.INVALID, "The request is wrong.",
+            Refusal.Code.UNAUTHENTICATED, "It needs a valid token.",
+            Refusal.Code.PERMISSION_DENIED, "It needs a grant that the message names.",
+            Refusal.Code.NOT_FOUND, "There is no such resource, or this node does not run its component.",
+            Refusal.Code.REFUSED, "The state of the cluster does not allow it.",
+            Refusal.Code.CHANGED, "If-Match or If-None-Match has failed.",
+            Refusal.Code.BUSY, "Too many requests, or another change of the resource, are in progress."));
 
     private final Map<String, ObjectNode> paths = new TreeMap<>();
     private final Map<String, JsonNode> schemas = new TreeMap<>();
@@ -37,7 +51,12 @@ final class OpenApi {
 
     ObjectNode document() {
         ObjectNode document = Json.object().put("openapi", "3.0.3");
-        document.putObject("info").put("title", "Meridian administration API").put("version", "1");
+        document.putObject("info")
+                .put("title", "Meridian administration API")
+                .put("version", "1")
+                .putObject("license")
+                .put("name", "Apache-2.0")
+                .put("url", "https://www.apache.org/licenses/LICENSE-2.0");
         document.putArray("servers")
                 .addObject()
                 .put("url", "http://127.0.0.1:2379")
@@ -50,9 +69,13 @@ final class OpenApi {
                 .putObject("token")
                 .put("type", "http")
                 .put("scheme", "bearer");
-        components
-                .putObject("responses")
-                .set("Error", content(schemaOf(ApiError.class)).put("description", "The request has failed."));
+        ObjectNode responses = components.putObject("responses");
+        responses.set("Error", content(schemaOf(ApiError.class)).put("description", "The request has failed."));
+        ERRORS.forEach((code, meaning) -> {
+            ObjectNode response = content(schemaOf(ApiError.class)).put("description", meaning);
+            response.withObject("/content/application~1json").set("example", Json.tree(new ApiError(code, meaning)));
+            responses.set(nameOf(code), response);
+        });
         components.putObject("schemas").setAll(schemas);
         return document;
     }
@@ -83,16 +106,21 @@ final class OpenApi {
                 "query",
                 "limit",
                 "The size of a page, at most " + ResourceHandler.PAGE_MAX + ".",
-                typed("integer"));
+                typed("integer").put("minimum", 1));
         parameter(list, "query", "after", "List only those after this name.", typed("string"));
         operation("GET " + one, "Returns a " + kind.noun() + ".", reference);
         ObjectNode put = operation("PUT " + one, "Creates a " + kind.noun() + ", or replaces its spec.", reference);
-        put.set("requestBody", content(spec).put("required", true));
+        put.set(
+                "requestBody",
+                content(spec)
+                        .put("required", true)
+                        .put("description", "Its spec, or the whole resource as `GET` has returned it."));
         parameter(put, "query", "dry-run", "Only check the request.", typed("boolean"));
         parameter(put, "header", "If-None-Match", "With `*`, fail if it exists.", typed("string"));
         for (ObjectNode change :
                 List.of(put, operation("DELETE " + one, "Deletes a " + kind.noun() + ".", typed("boolean")))) {
             parameter(change, "header", "If-Match", "Fail unless it has this version.", typed("string"));
+            mayFail(change, Refusal.Code.CHANGED);
         }
     }
 
@@ -125,15 +153,34 @@ final class OpenApi {
                 .put("operationId", Character.toLowerCase(id.charAt(0)) + id.substring(1))
                 .put("summary", summary);
         operation.putArray("tags").add(parts[1].replaceFirst("[/.].*", ""));
-        operation
-                .putObject("responses")
-                .<ObjectNode>set("200", content(response).put("description", "Success."))
-                .putObject("default")
-                .put("$ref", "#/components/responses/Error");
-        if (route.contains(ApiCall.NAME)) {
-            parameter(operation, "path", "name", "", typed("string")).put("required", true);
+        operation.putObject("responses").set("200", content(response).put("description", "Success."));
+        mayFail(operation, Refusal.Code.INVALID, Refusal.Code.BUSY);
+        if (!ApiCall.isPublic(route)) {
+            mayFail(operation, Refusal.Code.UNAUTHENTICATED, Refusal.Code.PERMISSION_DENIED);
         }
+        if (!parts[0].equals("GET")) {
+            mayFail(operation, Refusal.Code.REFUSED);
+        }
+        if (route.contains(ApiCall.NAME)) {
+            ObjectNode name = typed("string").put("minLength", 1).put("maxLength", Api.NAME_LENGTH_MAX);
+            parameter(operation, "path", "name", "", name).put("required", true);
+            mayFail(operation, Refusal.Code.NOT_FOUND);
+        }
+        operation.withObjectProperty("responses").putObject("default").put("$ref", RESPONSES + "Error");
         return operation;
+    }
+
+    private static void mayFail(ObjectNode operation, Refusal.Code... codes) {
+        for (Refusal.Code code : codes) {
+            operation
+                    .withObjectProperty("responses")
+                    .putObject(Integer.toString(code.status()))
+                    .put("$ref", RESPONSES + nameOf(code));
+        }
+    }
+
+    private static String nameOf(Refusal.Code code) {
+        return pascalCase(Kind.written(code));
     }
 
     private static ObjectNode parameter(
@@ -167,6 +214,15 @@ final class OpenApi {
             Stream.of("enum", "required")
                     .filter(key -> !shape.path(key).isEmpty())
                     .forEach(key -> result.set(key, shape.get(key)));
+            shape.forEachEntry((key, value) -> {
+                if (key.startsWith(Description.LIMIT)) {
+                    result.set(key.substring(Description.LIMIT.length()), value);
+                }
+            });
+            if (shape.has("examples")) {
+                boolean hasDefault = !shape.path("default").asText().isEmpty();
+                result.set("example", Specs.typed(shape.at(hasDefault ? "/default" : "/examples/0"), shape));
+            }
             Stream.of("items", "additionalProperties")
                     .filter(key -> shape.path(key).isObject())
                     .forEach(key -> result.set(key, convert(shape.get(key))));
@@ -248,7 +304,7 @@ final class OpenApi {
 
     private static ObjectNode nullable(JsonNode schema) {
         ObjectNode own =
-                schema.has("$ref") ? Json.object().set("allOf", Json.array().add(schema)) : schema.deepCopy();
+                schema.has("$ref") ? typed("object").set("allOf", Json.array().add(schema)) : schema.deepCopy();
         return own.put("nullable", true);
     }
 

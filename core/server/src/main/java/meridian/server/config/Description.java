@@ -13,6 +13,9 @@ import meridian.server.Json;
 /** Returns a sample for every key read, and records the keys as a JSON schema. */
 public final class Description implements Fields {
 
+    /** A keyword of {@link Kind#limits} gets this prefix. An editor must not enforce it, since a file may have a variable in place of the value. */
+    public static final String LIMIT = "x-";
+
     /** The name that all samples use, so that their references resolve. */
     private static final String SOME_NAME = Kinds.NAME.example();
 
@@ -164,6 +167,11 @@ public final class Description implements Fields {
         if (kind.choices().isEmpty()) {
             // Kinds with units also accept plain numbers, so the type is not only a string.
             node.put("type", kind.schema()).put("$comment", kind.expects());
+
+            kind.limits().forEach((keyword, value) -> node.set(LIMIT + keyword, Json.tree(value)));
+            if (!kind.equals(Kinds.TEXT)) {
+                node.putArray("examples").add(kind.example());
+            }
         } else {
             kind.choices().forEach(node.withArray("enum")::add);
         }

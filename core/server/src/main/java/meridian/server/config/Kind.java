@@ -3,8 +3,11 @@ package meridian.server.config;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The value type of a key.
@@ -15,6 +18,7 @@ import java.util.function.Function;
  * @param choices all valid values, or none if they cannot be listed
  * @param parser throws {@link IllegalArgumentException} with the reason for an invalid value
  * @param group the top-level group that must define this name; empty if the value is not a reference
+ * @param limits further keywords of JSON schema, such as {@code minimum}. They must accept all that the parser accepts
  */
 public record Kind<T>(
         String expects,
@@ -22,9 +26,26 @@ public record Kind<T>(
         String schema,
         List<String> choices,
         Function<String, ? extends T> parser,
-        String group) {
-    Kind(String expects, String example, String schema, List<String> choices, Function<String, ? extends T> parser) {
-        this(expects, example, schema, choices, parser, "");
+        String group,
+        Map<String, Object> limits) {
+    /** The parts of Java's regular expressions that JavaScript's, and so those of a schema, lack by default. */
+    private static final Pattern NOT_PORTABLE = Pattern.compile("\\\\[pP]|\\(\\?[a-z]|&&|[*+?}]\\+");
+
+    public Kind(
+            String expects, String example, String schema, List<String> choices, Function<String, ? extends T> parser) {
+        this(expects, example, schema, choices, parser, "", Map.of());
+    }
+
+    /** Returns this kind with a keyword for its schema. It does not change the parser. */
+    public Kind<T> withLimit(String keyword, Object value) {
+        Map<String, Object> more = new TreeMap<>(limits);
+        more.put(keyword, value);
+        return new Kind<>(expects, example, schema, choices, parser, group, more);
+    }
+
+    /** Returns this kind with a regular expression for its schema, which all valid values match in whole. */
+    public Kind<T> withPattern(String regex) {
+        return NOT_PORTABLE.matcher(regex).find() ? this : withLimit("pattern", "^(" + regex + ")$");
     }
 
     public static <T> Kind<T> of(String expects, String example, Function<String, ? extends T> parser) {
@@ -51,7 +72,8 @@ public record Kind<T>(
                 schema,
                 choices,
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text)),
-                group);
+                group,
+                Map.of());
     }
 
     /** Checks a value, but returns its text, for a spec that is shown as the user wrote it. */
@@ -65,7 +87,8 @@ public record Kind<T>(
                     var _ = parser.apply(text);
                     return text;
                 },
-                group);
+                group,
+                limits);
     }
 
     /** In file syntax. */

@@ -11,29 +11,37 @@ import meridian.server.Regexes;
 
 /** The kinds of values that more than one part of the configuration takes. */
 public final class Kinds {
+    private static final String DURATIONS = "[0-9.]+\\s*(us|ms|s|m|h|d)";
+    private static final String SIZES = "[0-9.]+\\s*(B|KiB|MiB|GiB|TiB)?";
+
     public static final Kind<String> TEXT = Kind.of("a text", "text", text -> text);
-    public static final Kind<String> NAME =
-            Kind.of("a name of letters, digits, dots, dashes and underscores", "api", Kinds::parseName);
+    public static final Kind<String> NAME = matching(
+            "[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}", "a name of letters, digits, dots, dashes and underscores", "api");
     /** A name in the group {@code services}. */
     public static final Kind<String> SERVICE =
-            new Kind<>("the name of a service", "api", "string", List.of(), Kinds::parseName, "services");
+            new Kind<>("the name of a service", "api", "string", List.of(), NAME.parser(), "services", NAME.limits());
 
     public static final Kind<Path> FILE =
             Kind.of("a path; a relative one starts at this file's folder", "file", Path::of);
     public static final Kind<Address> ADDRESS =
             Kind.of("an address such as 127.0.0.1:8080", "127.0.0.1:8080", Address::parse);
     public static final Kind<Network> NETWORK = Kind.of("a network such as 10.0.0.0/8", "10.0.0.0/8", Network::parse);
-    public static final Kind<Duration> DURATION =
-            Kind.of("a duration such as 500ms, 10s, 5m or 1h", "1s", Amount::duration);
+    public static final Kind<Duration> DURATION = Kind.of(
+                    "a duration such as 500ms, 10s, 5m or 1h", "1s", Amount::duration)
+            .withPattern(DURATIONS);
     /** Positive and in whole milliseconds, so that it can be used as a millisecond timeout. */
-    public static final Kind<Duration> PERIOD =
-            Kind.of("a duration such as 500ms, 10s, 5m, 1h or 7d", "1s", Kinds::parsePeriod);
+    public static final Kind<Duration> PERIOD = Kind.of(
+                    "a duration such as 500ms, 10s, 5m, 1h or 7d", "1s", Kinds::parsePeriod)
+            .withPattern(DURATIONS);
 
-    public static final Kind<Duration> PERIOD_OR_NONE =
-            Kind.of("a duration such as 500ms, 10s, 5m, 1h or 7d, or 0s", "1s", Kinds::parseMillis);
-    public static final Kind<Long> BYTES = Kind.of("an amount such as 512KiB or 64MiB", "64KiB", Kinds::parseBytes);
-    public static final Kind<Long> BYTES_OR_NONE =
-            Kind.of("an amount such as 512KiB or 64MiB, or 0", "64KiB", Amount::bytes);
+    public static final Kind<Duration> PERIOD_OR_NONE = Kind.of(
+                    "a duration such as 500ms, 10s, 5m, 1h or 7d, or 0s", "1s", Kinds::parseMillis)
+            .withPattern(DURATIONS);
+    public static final Kind<Long> BYTES = Kind.of("an amount such as 512KiB or 64MiB", "64KiB", Kinds::parseBytes)
+            .withPattern(SIZES);
+    public static final Kind<Long> BYTES_OR_NONE = Kind.of(
+                    "an amount such as 512KiB or 64MiB, or 0", "64KiB", Amount::bytes)
+            .withPattern(SIZES);
     /** A memory budget. */
     public static final Kind<Long> MEMORY =
             Kind.of("an amount such as 64MiB, or a share of the node's heap such as 10%", "64MiB", Kinds::parseMemory);
@@ -43,8 +51,9 @@ public final class Kinds {
             Kind.of(MEMORY.expects(), MEMORY.example(), text -> Math.clamp(parseMemory(text), 1, Integer.MAX_VALUE));
 
     /** A size that is allocated at once. */
-    public static final Kind<Integer> SIZE =
-            Kind.of("an amount such as 512KiB or 64MiB, less than 2GiB", "64KiB", Kinds::parseSize);
+    public static final Kind<Integer> SIZE = Kind.of(
+                    "an amount such as 512KiB or 64MiB, less than 2GiB", "64KiB", Kinds::parseSize)
+            .withPattern(SIZES);
 
     public static final Kind<Integer> COUNT = number("a whole number from 1", 1, Integer.MAX_VALUE);
     public static final Kind<Integer> COUNT_OR_NONE = number("a whole number from 0", 0, Integer.MAX_VALUE);
@@ -58,36 +67,31 @@ public final class Kinds {
             Kind.of("a regular expression in the syntax of RE2", "[a-z]+", Regexes::compile);
 
     private static final int NANOS_PER_MILLI = 1_000_000;
-    private static final Pattern NAMES = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}");
 
     private Kinds() {}
 
     /** Returns the kind of the texts that match a regular expression. */
     public static Kind<String> matching(String regex, String expects, String example) {
-        return Kind.of(expects, example, text -> {
-            if (!text.matches(regex)) {
-                throw new IllegalArgumentException("not " + expects);
+        Pattern pattern = Pattern.compile(regex);
+        Kind<String> kind = Kind.of(expects, example, text -> {
+            if (!pattern.matcher(text).matches()) {
+                throw new IllegalArgumentException("is not " + expects);
             }
             return text;
         });
+        return kind.withPattern(regex);
     }
 
     /** A number within inclusive bounds. */
     public static Kind<Integer> number(String expects, int least, int most) {
-        return new Kind<>(expects, String.valueOf(least), "integer", List.of(), text -> {
+        Kind<Integer> kind = new Kind<>(expects, String.valueOf(least), "integer", List.of(), text -> {
             int number = Integer.parseInt(text);
             if (number < least || number > most) {
                 throw new IllegalArgumentException("out of range");
             }
             return number;
         });
-    }
-
-    private static String parseName(String text) {
-        if (!NAMES.matcher(text).matches()) {
-            throw new IllegalArgumentException("too long, empty or with other characters");
-        }
-        return text;
+        return kind.withLimit("minimum", least).withLimit("maximum", most);
     }
 
     private static Duration parsePeriod(String text) {

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Amount;
 import meridian.component.Formats;
-import meridian.component.api.Declaration;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -33,10 +32,12 @@ public record AlertRule(
 
     static final Kind<String> PERIOD = Kinds.PERIOD.asWritten();
 
-    private static final Kind<String> SHARE = matching("a percentage such as 5%", "5%", "\\d{1,2}(\\.\\d{1,4})?%");
-    private static final Kind<String> NUMBER = matching("a number", "100", "-?\\d{1,18}(\\.\\d{1,18})?");
-    private static final Kind<String> TEXT = matching("a text of up to 256 characters", "web", "\\P{Cc}{1,256}");
-    private static final Kind<String> PAIR = matching("KEY=VALUE", "queue=mail", "[^=\\p{Cc}]{1,256}=\\P{Cc}{0,256}");
+    private static final Kind<String> SHARE =
+            Kinds.matching("\\d{1,2}(\\.\\d{1,4})?%", "a percentage such as 5%", "5%");
+    private static final Kind<String> NUMBER = Kinds.matching("-?\\d{1,18}(\\.\\d{1,18})?", "a number", "100");
+    private static final Kind<String> TEXT = Kinds.matching("\\P{Cc}{1,256}", "a text of up to 256 characters", "web");
+    private static final Kind<String> PAIR =
+            Kinds.matching("[^=\\p{Cc}]{1,256}=\\P{Cc}{0,256}", "KEY=VALUE", "queue=mail");
     private static final Duration WINDOW_MAX = Duration.ofHours(1);
 
     static AlertRule read(Fields fields) {
@@ -90,13 +91,6 @@ public record AlertRule(
                 "is p50, p95 or p99 for latency, and an error rate has none");
         fields.check(Amount.duration(rule.window).compareTo(WINDOW_MAX) <= 0, "window", "is at most 1h");
         return rule;
-    }
-
-    private static Kind<String> matching(String expects, String example, String pattern) {
-        return Kind.of(expects, example, text -> {
-            Declaration.require(text.matches(pattern), "is not " + expects);
-            return text;
-        });
     }
 
     public Optional<Statistic> chosenStatistic() {
