@@ -15,9 +15,18 @@ async function isListed(kind: Kind<any>, name: string): Promise<boolean> {
   return (await kind.list()).items.some((item) => item.name === name);
 }
 
+/** A generic tool sends back what it has read. That must be accepted, and change nothing. */
+async function putAgain(url: string): Promise<void> {
+  const headers = { Authorization: `Bearer ${process.env.MERIDIAN_TOKEN}` };
+  const before = await (await fetch(url, { headers })).json();
+  const after = await (await fetch(url, { method: "PUT", headers, body: JSON.stringify(before) })).json();
+  if (!before.version || after.version !== before.version) throw new Error(`${url}: ${JSON.stringify([before, after])}`);
+}
+
 async function create<Spec>(plural: string, name: string, spec: Spec, kind: Kind<Spec>): Promise<void> {
   await kind.put(name, spec);
   if (!(await isListed(kind, name))) throw new Error(`${plural}/${name} is not listed`);
+  await putAgain(`${configuration.basePath}/api/v1/${plural}/${encodeURIComponent(name)}`);
   created.push([plural, name, kind]);
   console.log(`created ${plural}/${name}`);
 }

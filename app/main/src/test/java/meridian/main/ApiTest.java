@@ -5,6 +5,7 @@ import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -394,6 +395,67 @@ class ApiTest {
         assertThat(terminal.execute(cluster.home(), "space", "set", "hush-space", "-f", "-"))
                 .as(terminal::err)
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spaces/hush-space",
+                "buckets/hush-bucket",
+                "routes/hush-shop",
+                "saved-queries/hush-query",
+                "dashboards/hush-board",
+                "connections/hush",
+                "users/hush-user",
+                "roles/hush-role"
+            })
+    void a_returned_resource_can_be_put_again_and_changes_nothing(String path) {
+        JsonNode returned = send(root, "GET " + path, "").body;
+
+        Response response = send(root, "PUT " + path, returned.toString());
+
+        assertThat(response.status).as(response.body::toString).isEqualTo(200);
+        assertThat(response.body.path("spec")).isEqualTo(returned.path("spec"));
+    }
+
+    @Test
+    void a_returned_resource_that_was_edited_replaces_only_the_version_that_was_read() {
+        ObjectNode edited = send(root, "PUT buckets/edited", "{}").body.deepCopy();
+        edited.withObjectProperty("spec").put("quota-mib", 7);
+
+        assertThat(send(root, "PUT buckets/other", edited.toString()).body.findValuesAsText("path"))
+                .containsExactly("name");
+        assertThat(send(root, "PUT buckets/edited", edited.toString())
+                        .body
+                        .at("/spec/quota-mib")
+                        .intValue())
+                .isEqualTo(7);
+        assertThat(send(root, "PUT buckets/edited", edited.toString()).status).isEqualTo(412);
+        assertThat(send(root, "PUT buckets/edited", "{'spec': null}").status).isEqualTo(400);
+    }
+
+    @Test
+    void the_document_has_types_errors_and_examples_that_keep_to_their_limits() {
+        JsonNode document = send(root, "GET openapi.json", "").body;
+
+        assertThat(document.findParents("nullable")).allMatch(schema -> schema.has("type"));
+        assertThat(document.path("paths").findValues("responses")).allMatch(responses -> responses.has("400"));
+        assertThat(document.findParents("pattern"))
+                .filteredOn(schema -> schema.get("pattern").isTextual())
+                .isNotEmpty()
+                .allSatisfy(schema -> assertThat(schema.path("example").asText())
+                        .matches(schema.get("pattern").asText()));
+        assertThat(document.findParents("maximum"))
+                .isNotEmpty()
+                .allSatisfy(schema -> assertThat(schema.path("example").intValue())
+                        .isBetween(
+                                schema.get("minimum").intValue(),
+                                schema.get("maximum").intValue()));
+        document.at("/components/schemas")
+                .forEachEntry((name, schema) -> assertThat(name.endsWith("Spec")
+                                && schema.path("properties").has("spec"))
+                        .as("PUT would take a %s for a whole resource", name)
+                        .isFalse());
     }
 
     @Test

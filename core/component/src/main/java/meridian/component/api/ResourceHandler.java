@@ -46,6 +46,22 @@ public final class ResourceHandler<S, T> {
     private final ClusterLocks locks;
     private final Api.PortCheck ports;
 
+    /** @param versions the resource must have each of these, where {@code *} is any */
+    private record Preconditions(boolean mustBeNew, List<String> versions) {
+        static Preconditions of(AdminRequest http) {
+            return new Preconditions(
+                    http.header("if-none-match").isPresent(),
+                    http.header("if-match").map(tag -> tag.replace("\"", "")).stream()
+                            .toList());
+        }
+
+        Preconditions and(Optional<String> version) {
+            return new Preconditions(
+                    mustBeNew,
+                    Stream.concat(versions.stream(), version.stream()).toList());
+        }
+    }
+
     ResourceHandler(Resource<S, T> resource, NodeContext node, ClusterLocks locks, Api.PortCheck ports) {
         this.ports = ports;
         this.resource = resource;
@@ -142,17 +158,18 @@ public final class ResourceHandler<S, T> {
     /** With {@code ?dry-run} it only checks the request. */
     Item<T> put(Request request, String name, AdminRequest http) {
         require(request, Resource.Use.PUT, name);
-        Tree settings = Tree.ofUntrusted(RequestBody.parse(http.body()));
+        PutBody body = PutBody.of(name, RequestBody.parse(http.body()));
+        Preconditions preconditions = Preconditions.of(http).and(body.version());
         boolean isDryRun = !http.parameter("dry-run").orElse("false").equals("false");
         if (isDryRun) {
-            Change<S> planned = plan(request, name, settings, http);
+            Change<S> planned = plan(request, name, body.spec(), preconditions);
             return visible(
                     request.user(),
                     withResidency(kind.item(name, planned.wanted(), null), planned.residency()),
                     kind.schema());
         }
         try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
-            Change<S> change = plan(request, name, settings, http);
+            Change<S> change = plan(request, name, body.spec(), preconditions);
             return observe(request, name, hasEffect(change) ? execute(request, change) : change.wanted());
         }
     }
@@ -161,12 +178,12 @@ public final class ResourceHandler<S, T> {
         return locks.acquire(kind.label(name), LOCK_TIMEOUT);
     }
 
-    private Optional<S> requireVersion(String name, AdminRequest http) {
+    private Optional<S> requireVersion(String name, Preconditions preconditions) {
         Optional<S> current = resource.find(name);
-        if (current.isPresent() && http.header("if-none-match").isPresent()) {
+        if (current.isPresent() && preconditions.mustBeNew) {
             throw new Refusal(ALREADY_EXISTS, "There is a " + kind.label(name) + " already.");
         }
-        http.header("if-match").map(tag -> tag.replace("\"", "")).ifPresent(tag -> {
+        for (String tag : preconditions.versions) {
             S spec = current.orElseThrow(() -> Refusal.notFound(kind.noun(), name));
             if (!tag.equals("*")
                     && !tag.equals(withResidency(kind.item(name, spec, null), residencyOf(name))
@@ -174,12 +191,12 @@ public final class ResourceHandler<S, T> {
                 throw new Refusal(
                         CHANGED, "The " + kind.label(name) + " was changed meanwhile: read it, and try again.");
             }
-        });
+        }
         return current;
     }
 
-    private Change<S> plan(Request request, String name, Tree settings, AdminRequest http) {
-        Optional<S> current = requireVersion(name, http);
+    private Change<S> plan(Request request, String name, Tree settings, Preconditions preconditions) {
+        Optional<S> current = requireVersion(name, preconditions);
         if (current.isEmpty()) {
             kind.nameProblem(name).ifPresent(problem -> {
                 throw RequestBody.invalid("name", problem);
@@ -357,7 +374,7 @@ public final class ResourceHandler<S, T> {
     Boolean delete(Request request, String name, AdminRequest http) {
         require(request, Resource.Use.DELETE, name);
         try (ClusterLocks.Lock _ = lockForDeletion(name, http.header("if-match").isPresent())) {
-            if (requireVersion(name, http).isEmpty()) {
+            if (requireVersion(name, Preconditions.of(http)).isEmpty()) {
                 // A failed creation, or a deletion through its own protocol, leaves its residency behind.
                 forgetResidency(request, name);
                 throw Refusal.notFound(kind.noun(), name);
