@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.autoscale.AutoscaleComponent;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.command.ApiCall;
 import meridian.deploy.DeployComponent;
 import meridian.edge.GatewayComponent;
 import meridian.files.FilesComponent;
+import meridian.server.HttpCall;
 import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
@@ -75,6 +80,20 @@ class ApplyTest {
         assertThat(commands.pipe(commands.done("export shop"), "diff", "-")).isEmpty();
         commands.done("apply " + shop);
         assertThat(commands.done("diff " + shop)).isEmpty();
+    }
+
+    @Test
+    void a_run_that_would_fail_for_want_of_the_owners_secret_is_not_started() throws IOException {
+        byte[] request = Json.encode(Map.of("text", "{name: blog, buckets: {drafts: {}}}"));
+        String url = "http://127.0.0.1:" + cluster.port(0, "client") + ApiCall.PREFIX + "applications/apply";
+
+        HttpCall.Response response = new HttpCall("POST", url, Duration.ofMinutes(1))
+                .body("application/json", request)
+                .open(Optional.empty());
+
+        assertThat(response.status()).isEqualTo(403);
+        assertThat(Bytes.wrap(response.bytes()).toUtf8()).contains("owner's secret");
+        assertThat(commands.done("app list")).doesNotContain("blog");
     }
 
     @Test

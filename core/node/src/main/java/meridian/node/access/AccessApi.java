@@ -84,7 +84,7 @@ public record AccessApi(NodeContext node) {
                 .filter(_ -> name.matches("(?s)\\.+|.*\\p{Cc}.*"));
     }
 
-    static Optional<String> changeDenial(Authorizer user) {
+    public static Optional<String> changeDenial(Authorizer user) {
         return Denials.ofOwner(user, "changing users and roles");
     }
 

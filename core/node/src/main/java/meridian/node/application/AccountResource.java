@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import meridian.access.Access;
 import meridian.access.AccessChange;
+import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.component.NodeContext;
 import meridian.component.api.Change;
+import meridian.component.api.Denials;
 import meridian.component.api.Releases;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
@@ -52,6 +54,11 @@ record AccountResource(NodeContext node, AccountKind kind)
     private static RoleKind.Grant parse(String grant) {
         String[] words = grant.split(" ", 3);
         return new RoleKind.Grant(words[0], words[1], words[2].replaceFirst("\\*$", ""), words[2].endsWith("*"), "");
+    }
+
+    @Override
+    public Optional<String> denial(Authorizer user, Use use, String name) {
+        return use.isRead() ? Denials.ofRoot(user) : AccessApi.changeDenial(user);
     }
 
     @Override

@@ -325,6 +325,7 @@ public final class Applications implements AutoCloseable {
                 continue;
             }
             request.require(change.name(), change.denial(request.user()));
+            request.require(change.name(), change.executionDenial(request.user()));
             if (change.adopts()) {
                 steps.add(Step.note("Adopted " + label + "."));
             }

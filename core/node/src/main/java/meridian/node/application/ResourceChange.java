@@ -4,6 +4,7 @@ import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -84,9 +85,15 @@ record ResourceChange<S>(
         if (!owned) {
             return Optional.of("Permission denied: adding a resource to an application requires the root role.");
         }
-        return isNeeded()
-                ? handler.resource().denial(user, wanted.isEmpty() ? Resource.Use.DELETE : Resource.Use.PUT, name)
-                : Optional.empty();
+        return executionDenial(user);
+    }
+
+    /** Without access control everyone is unlimited, and may compare a file. Some changes still need the owner's secret. */
+    Optional<String> executionDenial(Authorizer user) {
+        if (isRelease() || !isNeeded()) {
+            return Optional.empty();
+        }
+        return handler.resource().denial(user, wanted.isEmpty() ? Resource.Use.DELETE : Resource.Use.PUT, name);
     }
 
     /** Returns whether the resource exists, and now becomes a part of the application. */
@@ -110,11 +117,14 @@ record ResourceChange<S>(
                 current.map(spec -> handler.keys(spec, handler.residencyOf(name)))
                         .orElseGet(Json::object),
                 wanted.map(spec -> handler.keys(spec, residency)).orElseGet(Json::object));
-        return Stream.concat(
-                Stream.of(new Difference(Verb.ADOPT, id(), label(), false, List.of()))
-                        .filter(_ -> adopts()),
-                Stream.of(new Difference(verb(), id(), label(), deletesData(), values))
-                        .filter(_ -> isNeeded()));
+        List<Difference> differences = new ArrayList<>();
+        if (adopts()) {
+            differences.add(new Difference(Verb.ADOPT, id(), label(), false, List.of()));
+        }
+        if (isNeeded()) {
+            differences.add(new Difference(verb(), id(), label(), deletesData(), values));
+        }
+        return differences.stream();
     }
 
     Change<S> to(S spec, Application application) {
