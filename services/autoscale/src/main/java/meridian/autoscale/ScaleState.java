@@ -33,6 +33,7 @@ final class ScaleState {
     private final Map<String, Entry> parsed = new ConcurrentHashMap<>();
 
     /**
+     * @param text the file, or the keys of a service's policy
      * @param owner who applied it; empty if access control was off, and for a service
      * @param service null unless it is an application's
      */
@@ -42,7 +43,7 @@ final class ScaleState {
             List<String> regions,
             @Nullable ServiceTarget service) {
         Definition(ServiceTarget service) {
-            this(service.policy(), "", service.regionNames(), service);
+            this(service.policy().keys(), "", service.regionNames(), service);
         }
 
         Target target() {

@@ -8,13 +8,13 @@ import meridian.run.InstanceSet;
  * The target of an application's service.
  *
  * @param name its {@link GroupName}
- * @param policy the keys of a target file that decide the size
+ *
  * @param regions the first also serves the regions without instances
  */
-public record ServiceTarget(String name, String policy, List<InstanceSet> regions) {
+public record ServiceTarget(String name, ServicePolicy policy, List<InstanceSet> regions) {
 
     Target target() {
-        return Target.ofService(name, policy, regions.getFirst().process());
+        return Target.ofService(name, policy.policy(), regions.getFirst().process());
     }
 
     List<String> regionNames() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.access.Authorizer;
+import meridian.autoscale.ServicePolicy;
 import meridian.autoscale.ServiceTargets;
 import meridian.component.ServiceRoutes;
 import meridian.component.api.Request;
@@ -100,7 +101,7 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 .forEach(route ->
                         denials.add("Permission denied: the new route " + written(route) + " requires the root role."));
         Authorizer account = parts.node().access().authorizer(Request.callerOf(ApplicationFile.accountOf(application)));
-        List<String> policies =
+        List<ServicePolicy> policies =
                 current.services().values().stream().map(Service::policy).toList();
         ReleaseChange.targets(application, next).stream()
                 .filter(target -> !policies.contains(target.policy()))

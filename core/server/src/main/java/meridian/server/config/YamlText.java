@@ -1,6 +1,8 @@
 package meridian.server.config;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -227,5 +229,17 @@ public final class YamlText {
         // By default a text with a control character would become Base64.
         options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
         return options;
+    }
+
+    /** Parses keys that a node has stored for other nodes: as a JSON object, or as YAML if version 1.0.0 wrote them. */
+    public static Tree parseGenerated(String text) {
+        if (!text.startsWith("{\"")) {
+            return parseUntrusted(text);
+        }
+        try {
+            return Tree.of(Json.read(text));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -16,8 +16,8 @@ public final class ProcessDriver implements Driver {
 
     @Override
     public Observation observe() {
-        boolean withCpu = policy.signals().stream().anyMatch(each -> each.type() == Signal.Type.CPU);
-        InstanceGroup.Observation seen = group.observe(withCpu);
+
+        InstanceGroup.Observation seen = group.observe(policy.has(Signal.Type.CPU));
         return new Observation(
                 seen.size(),
                 seen.ready(),

@@ -21,6 +21,15 @@ public record Policy(
         Behavior down) {
     static final Kind<Integer> SIZE = Kinds.number("a whole number from 0 to 1000", 0, 1000);
 
+    private static final int SIGNALS_MAX = 8;
+    private static final int SCHEDULES_MAX = 16;
+    private static final int SUBJECT_LENGTH_MAX = 2_000;
+
+    /** Records a problem of a key unless the condition holds. */
+    public interface Check {
+        void require(boolean holds, String key, String problem);
+    }
+
     /** The damping of one direction. Within a period the size changes by at most the larger of the two steps. */
     public record Behavior(Duration stabilization, double tolerance, int step, int stepPercent, Duration period) {
         private static Behavior read(Fields fields, String stabilization, String stepPercent) {
@@ -48,26 +57,26 @@ public record Policy(
 
     /** @param restarts whether each change interrupts the workload, so that changes should be rare */
     public static Policy read(Fields fields, boolean restarts) {
-        return read(fields, restarts, Optional.empty());
+        return read(fields, restarts, false);
     }
 
-    /** Reads the policy of an application's service, which has defaults for its maximum, and for the service that signals name. */
-    public static Policy readOfService(Fields fields, Signal.Owner service) {
-        return read(fields, false, Optional.of(service));
+    /** Reads the policy of an application's service. Its maximum is optional, and its signals may refer to the service itself. */
+    public static Policy readOfService(Fields fields) {
+        return read(fields, false, true);
     }
 
-    private static Policy read(Fields fields, boolean restarts, Optional<Signal.Owner> service) {
+    private static Policy read(Fields fields, boolean restarts, boolean ofService) {
         int min = fields.value("min", SIZE, "1", "The minimum size in each region; 0 allows scaling to zero.");
         return new Policy(
                 min,
-                service.isPresent()
+                ofService
                         ? fields.optional(
                                         "max", SIZE, "The maximum size in each region (default: min, and at least 1).")
                                 .orElse(Math.max(1, min))
                         : fields.required("max", SIZE, "The maximum size in each region."),
                 fields.group(
                         "signals",
-                        signals -> Signal.readAll(signals, service),
+                        signals -> Signal.readAll(signals, ofService),
                         "Target tracking. The signal that needs the most instances decides."),
                 fields.groups("schedules", Schedule::read, "Higher minimums at certain times."),
                 fields.groupOrSwitch(
@@ -89,6 +98,33 @@ public record Policy(
                         "scale-down",
                         down -> Behavior.read(down, restarts ? "10m" : "1m", "50"),
                         "Damping of decreases."));
+    }
+
+    /** Checks the rules that concern several keys. */
+    public void validate(Check check) {
+        check.require(max >= Math.max(1, min), "max", "must be at least 1, and at least min");
+        check.require(signals.size() <= SIGNALS_MAX, "signals", "at most " + SIGNALS_MAX + " are allowed");
+        check.require(
+                signals.stream().allMatch(each -> each.subject().length() <= SUBJECT_LENGTH_MAX),
+                "signals",
+                "a key or a query is too long");
+        check.require(schedules.size() <= SCHEDULES_MAX, "schedules", "at most " + SCHEDULES_MAX + " are allowed");
+        check.require(schedules.stream().allMatch(each -> each.min() <= max), "schedules", "a min exceeds max");
+        check.require(forecast.isEmpty() || !signals.isEmpty(), "forecast", "needs a signal");
+        boolean canWake = signals.isEmpty()
+                || signals.stream().anyMatch(each -> !each.type().isOfDriver());
+        check.require(min > 0 || canWake, "min", "0 needs a signal that works without an instance");
+    }
+
+    public boolean has(Signal.Type type) {
+        return signals.stream().anyMatch(each -> each.type() == type);
+    }
+
+    /** Returns the policy of a service with its signals {@link Signal#of bound} to that service. */
+    public Policy of(String application, String service) {
+        List<Signal> bound =
+                signals.stream().map(each -> each.of(application, service)).toList();
+        return new Policy(min, max, bound, schedules, forecast, window, burstThreshold, idleTimeout, up, down);
     }
 
     /** The largest minimum of the schedules that apply, or 0. */

@@ -13,15 +13,15 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
 /** A minimum size from each occurrence of {@code start} until the next one of {@code end}. */
-public record Schedule(ExecutionTime start, ExecutionTime end, ZoneId zone, int min) {
-    public static final Kind<ExecutionTime> CRON =
+public record Schedule(Cron start, Cron end, ZoneId zone, int min) {
+    public static final Kind<Cron> CRON =
             Kind.of("a cron expression that occurs, such as '0 8 * * MON-FRI'", "0 8 * * *", text -> {
                 ExecutionTime cron = ExecutionTime.forCron(
                         new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)).parse(text));
                 if (next(cron, Instant.EPOCH.atZone(ZoneOffset.UTC)).equals(Instant.MAX)) {
                     throw new IllegalArgumentException("never due");
                 }
-                return cron;
+                return new Cron(text, cron);
             });
     public static final Kind<ZoneId> ZONE = Kind.of("a time zone such as Europe/Paris", "UTC", text -> {
         try {
@@ -30,6 +30,19 @@ public record Schedule(ExecutionTime start, ExecutionTime end, ZoneId zone, int 
             throw new IllegalArgumentException(e);
         }
     });
+
+    /** A parsed expression. Two are equal if their texts are, since the library's objects never are. */
+    public record Cron(String text, ExecutionTime times) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Cron that && text.equals(that.text);
+        }
+
+        @Override
+        public int hashCode() {
+            return text.hashCode();
+        }
+    }
 
     static Schedule read(Fields fields) {
         return new Schedule(
@@ -43,8 +56,9 @@ public record Schedule(ExecutionTime start, ExecutionTime end, ZoneId zone, int 
         // The last execution is strictly before its argument.
         ZonedDateTime now =
                 Instant.ofEpochMilli(unixMillis).atZone(zone).withNano(0).withSecond(30);
-        return start.lastExecution(now)
-                .filter(begun -> next(end, begun).isAfter(now.toInstant()))
+        return start.times
+                .lastExecution(now)
+                .filter(begun -> next(end.times, begun).isAfter(now.toInstant()))
                 .isPresent();
     }
 

@@ -1,7 +1,6 @@
 package meridian.autoscale.policy;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
@@ -10,8 +9,8 @@ import meridian.server.config.Kinds;
 /**
  * A measured quantity, and its target value.
  *
- * @param subject the service, topic, queue, key, metric or query
- * @param qualifier the consumer group, the endpoint of a query, or the application of a metric
+ * @param subject the service, topic, queue, key, metric or query; empty for the service that has the policy
+ * @param qualifier the consumer group, the endpoint of a query, or the application of a metric; empty for the service's own
  * @param statistic of a metric
  * @param target per instance; for latency in milliseconds
  * @param activation a value up to this one does not keep the last instance running
@@ -54,27 +53,21 @@ public record Signal(Type type, String subject, String qualifier, String statist
         RATE
     }
 
-    /** Names the service whose policy has the signal, as the gateway knows it, and its application. */
-    public record Owner(String application, String service) {}
-
-    /** @param ownService the default for signals of the gateway, and for metrics */
-    static List<Signal> readAll(Fields fields, Optional<Owner> ownService) {
+    /** @param ofService whether signals of the gateway and metrics are by default those of the service that has the policy */
+    static List<Signal> readAll(Fields fields, boolean ofService) {
         return Stream.of(Type.values())
                 .flatMap(type ->
-                        fields
-                                .groups(Kind.written(type), inner -> read(type, inner, ownService), type.meaning)
-                                .stream())
+                        fields.groups(Kind.written(type), inner -> read(type, inner, ofService), type.meaning).stream())
                 .toList();
     }
 
-    private static Signal read(Type type, Fields fields, Optional<Owner> ownService) {
+    private static Signal read(Type type, Fields fields, boolean ofService) {
         String subject = switch (type) {
             case CONCURRENCY, RATE, LATENCY ->
-                ownService
-                        .map(own -> fields.optional(
-                                        "service", Kinds.NAME, "Its name in the gateway (default: this service's).")
-                                .orElse(own.service))
-                        .orElseGet(() -> fields.required("service", Kinds.NAME, "Its name in the gateway's file."));
+                ofService
+                        ? fields.optional("service", Kinds.NAME, "Its name in the gateway (default: this service's).")
+                                .orElse("")
+                        : fields.required("service", Kinds.NAME, "Its name in the gateway's file.");
             case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
             case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
             case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");
@@ -87,9 +80,7 @@ public record Signal(Type type, String subject, String qualifier, String statist
             case LAG -> fields.required("group", Kinds.TEXT, "The consumer group.");
             case PROMQL -> fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.");
             case METRIC ->
-                ownService
-                        .map(Owner::application)
-                        .orElseGet(() -> fields.required("application", Kinds.NAME, "The application that sends it."));
+                ofService ? "" : fields.required("application", Kinds.NAME, "The application that sends it.");
             case CONCURRENCY, RATE, LATENCY, QUEUE, LIST, CPU, BUSY -> "";
         };
         String statistic = type == Type.METRIC
@@ -111,6 +102,18 @@ public record Signal(Type type, String subject, String qualifier, String statist
                 : fields.optional("activation", Kinds.FACTOR, "A value up to this one counts as idle.")
                         .orElse(0.0);
         return new Signal(type, subject, qualifier, statistic, target, activation);
+    }
+
+    /** Returns it with the names of the service that has the policy, where it refers to that. */
+    Signal of(String application, String service) {
+        boolean isOwnTraffic = type.isOfGateway() && subject.isEmpty();
+        return new Signal(
+                type,
+                isOwnTraffic ? service : subject,
+                type == Type.METRIC ? application : qualifier,
+                statistic,
+                target,
+                activation);
     }
 
     /** Without a query, which may be long. */

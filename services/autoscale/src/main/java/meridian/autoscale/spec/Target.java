@@ -36,9 +36,7 @@ public record Target(
     public static final Kind<String> NAME =
             Kinds.matching(NAME_PATTERN, "a name of up to 48 lower-case letters, digits and dashes", "shop");
     private static final List<String> DRIVERS = List.of("process", "kubernetes", "pipeline", "webhook");
-    private static final int SIGNALS_MAX = 8;
-    private static final int SCHEDULES_MAX = 16;
-    private static final int SUBJECT_LENGTH_MAX = 2_000;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SIGNAL_AGE_MAX = Duration.ofSeconds(30);
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
@@ -63,25 +61,11 @@ public record Target(
         return target;
     }
 
-    /**
-     * Returns the target of an application's service.
-     *
-     * @param text the keys of its policy
-     * @throws IllegalArgumentException with a line for each error
-     */
-    public static Target ofService(String name, String text, ProcessTemplate process) {
-        Tree file = YamlText.parseUntrusted(text);
-        Draft<Policy> draft = ConfigFile.draft(
-                file,
-                fields -> Policy.readOfService(fields, new Signal.Owner(name.split("\\.", 2)[0], process.service())));
+    /** Returns the target of an application's service. */
+    public static Target ofService(String name, Policy policy, ProcessTemplate process) {
         Workload workload = new Workload.Processes(process);
-        Target target =
-                new Target(name, List.of(), workload, draft.value(), workload.interval(), TIMEOUT, SIGNAL_AGE_MAX);
-        FileErrors errors = new FileErrors(file, draft);
-        target.validatePolicy(errors);
-
-        errors.throwIfAny();
-        return target;
+        Policy bound = policy.of(process.application().orElseThrow(), process.service());
+        return new Target(name, List.of(), workload, bound, workload.interval(), TIMEOUT, SIGNAL_AGE_MAX);
     }
 
     public static ObjectNode schema() {
@@ -131,31 +115,15 @@ public record Target(
     }
 
     private void validatePolicy(FileErrors errors) {
-        List<Signal> signals = policy.signals();
-        errors.require(
-                errors.isInvalid("min") || policy.max() >= Math.max(1, policy.min()),
-                "max",
-                "must be at least 1, and at least min");
-        errors.require(signals.size() <= SIGNALS_MAX, "signals", "at most " + SIGNALS_MAX + " are allowed");
-        errors.require(
-                signals.stream().allMatch(each -> each.subject().length() <= SUBJECT_LENGTH_MAX),
-                "signals",
-                "a key or a query is too long");
-        errors.require(
-                policy.schedules().size() <= SCHEDULES_MAX, "schedules", "at most " + SCHEDULES_MAX + " are allowed");
-        errors.require(
-                errors.isInvalid("max") || policy.schedules().stream().allMatch(each -> each.min() <= policy.max()),
-                "schedules",
-                "a min exceeds max");
-        errors.require(policy.forecast().isEmpty() || !signals.isEmpty(), "forecast", "needs a signal");
+        // An invalid size has been replaced by a sample, with which a comparison says nothing.
+        policy.validate((holds, key, problem) -> {
+            boolean comparesWithSample = (key.equals("max") && errors.isInvalid("min"))
+                    || (key.equals("schedules") && errors.isInvalid("max"));
+            errors.require(holds || comparesWithSample, key, problem);
+        });
         errors.require(interval.compareTo(INTERVAL_MIN) >= 0, "interval", "must be at least 100ms");
         errors.require(timeout.toMinutes() < 10, "timeout", "must be less than 10m");
-        errors.require(
-                policy.min() > 0
-                        || signals.isEmpty()
-                        || signals.stream().anyMatch(each -> !each.type().isOfDriver()),
-                "min",
-                "0 needs a signal that works without an instance");
+
         errors.require(
                 !errors.isSet("signals.cpu") || workload instanceof Workload.Processes,
                 "signals.cpu",

@@ -2,12 +2,14 @@ package meridian.deploy.rollout;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
+import meridian.autoscale.ServicePolicy;
 import meridian.autoscale.ServiceTarget;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.Service;
@@ -90,28 +92,35 @@ public record ReleaseChange(String application, Release old, Release next) {
         return List.copyOf(targets.values());
     }
 
+    /** Returns nothing while a new service runs nowhere. */
     private Optional<ServiceTarget> target(String name, Service service, Rollout rollout) {
-        Optional<Service> before = previous(name);
-        List<InstanceSet> regions = new ArrayList<>();
-        for (String region : Stream.concat(
-                        service.regions().stream(), before.stream().flatMap(each -> each.regions().stream()))
-                .distinct()
-                .toList()) {
+        Service before = old.programs().services().get(name);
+        Set<String> regions = new LinkedHashSet<>(service.regions());
+        if (before != null) {
+            regions.addAll(before.regions());
+        }
+
+        List<InstanceSet> sets = new ArrayList<>();
+        for (String region : regions) {
             boolean isUpdated =
                     service.regions().contains(region) && rollout.updated().contains(region);
             // The canary stays until its region's turn.
-            boolean hasCanary = !isUpdated
-                    && replaced().containsKey(name)
+            boolean hasCanary = replaced().containsKey(name)
                     && canaryRegion(service, rollout).equals(Optional.of(region));
-            before.filter(each -> !isUpdated && each.regions().contains(region))
-                    .or(() -> Optional.of(service).filter(_ -> isUpdated || hasCanary))
-                    .ifPresent(each ->
-                            regions.add(new InstanceSet(region, each.process(), hasCanary ? service.process() : null)));
+            if (isUpdated) {
+                sets.add(InstanceSet.of(region, service.process()));
+            } else if (before != null && before.regions().contains(region)) {
+                sets.add(new InstanceSet(region, before.process(), hasCanary ? service.process() : null));
+            } else if (hasCanary) {
+                sets.add(new InstanceSet(region, service.process(), service.process()));
+            }
         }
-        String policy = before.filter(_ -> rollout.stage() == Rollout.Stage.CANARY)
-                .orElse(service)
-                .policy();
-        return Optional.of(new ServiceTarget(new GroupName(application, name).toString(), policy, regions))
-                .filter(_ -> !regions.isEmpty());
+        if (sets.isEmpty()) {
+            return Optional.empty();
+        }
+
+        ServicePolicy policy =
+                before != null && rollout.stage() == Rollout.Stage.CANARY ? before.policy() : service.policy();
+        return Optional.of(new ServiceTarget(new GroupName(application, name).toString(), policy, sets));
     }
 }

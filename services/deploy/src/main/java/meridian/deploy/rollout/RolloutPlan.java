@@ -234,7 +234,7 @@ final class RolloutPlan {
                 && instances.stream()
                         .allMatch(each -> Objects.equals(
                                 each.release(), version.process().origin().release()))
-                && ready >= Math.max(version.min(), Math.min(1, instances.size()));
+                && ready >= Math.max(version.policy().min(), Math.min(1, instances.size()));
     }
 
     /** @param inFull whether to watch for the services' time, and not only while an error rate is uncertain */

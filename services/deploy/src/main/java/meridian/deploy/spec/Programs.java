@@ -1,6 +1,5 @@
 package meridian.deploy.spec;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +16,7 @@ import meridian.run.ReleaseProcess;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
-import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Tree;
-import meridian.server.config.YamlText;
 
 /** The services and the jobs of an application, by name. It is stored as JSON. */
 public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
@@ -32,7 +29,7 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
 
     /** The sections as they were read, before their entries have their names. */
     private record Declared(
-            Map<String, BiFunction<String, String, Service>> services, Map<String, Function<String, Job>> jobs) {}
+            Map<String, BiFunction<String, Tree, Service>> services, Map<String, Function<String, Job>> jobs) {}
 
     static ObjectNode schema() {
         return Description.of(fields -> read(fields, "", List.of()), "The services and jobs of an application");
@@ -70,19 +67,8 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
     public static Programs parse(String application, Tree sections, List<String> regions) {
         Declared read = ConfigFile.read(sections, fields -> read(fields, application, regions));
         Map<String, Service> services = new LinkedHashMap<>();
-        read.services.forEach((name, service) -> {
-            JsonNode policy = sections.get(SERVICES).get(name).get("instances").object();
-            Service named = service.apply(name, YamlText.write(policy));
-            try {
-                var _ = named.min();
-            } catch (InvalidConfigException e) {
-                throw new IllegalArgumentException(
-                        SERVICES + "." + name + ".instances: "
-                                + e.problems().getFirst().text(),
-                        e);
-            }
-            services.put(name, named);
-        });
+        read.services.forEach((name, service) ->
+                services.put(name, service.apply(name, sections.get(SERVICES).get(name))));
         Map<String, Job> jobs = new LinkedHashMap<>();
         read.jobs.forEach((name, job) -> jobs.put(name, job.apply(name)));
         return new Programs(services, jobs);

@@ -4,11 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.autoscale.policy.Policy;
-import meridian.autoscale.policy.Signal;
-import meridian.autoscale.spec.Target;
+import meridian.autoscale.ServicePolicy;
 import meridian.component.ServiceRoutes;
 import meridian.component.api.Declaration;
 import meridian.run.ProcessSpec;
@@ -16,17 +15,18 @@ import meridian.run.ReleaseProcess;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import meridian.server.config.Tree;
 
 /**
  * A service of an application. It is stored as JSON.
  *
- * @param policy its keys below {@code instances}, as YAML
+ *
  * @param before the release command; empty for none
  * @param watchMillis how long new instances are observed
  */
 public record Service(
         ReleaseProcess process,
-        String policy,
+        ServicePolicy policy,
         List<String> regions,
         List<ServiceRoutes.Route> routes,
         List<String> before,
@@ -44,18 +44,16 @@ public record Service(
 
     private record Match(String host, String path) {}
 
-    /** Returns the service for each name and the text of its policy, since its keys are read before those are known. */
-    static BiFunction<String, String, Service> read(Fields fields, String application, List<String> inherited) {
+    /** Returns the service for each name and its subtree, which the reader of its keys does not know. */
+    static BiFunction<String, Tree, Service> read(Fields fields, String application, List<String> inherited) {
         Program program = Program.read(fields, ProcessSpec.Role.SERVICE);
         List<Match> matches = fields.values("route", ROUTES, "The requests that the gateway sends to it.");
         fields.check(
                 matches.isEmpty() || program.spec().listens(),
                 "route",
                 "a service with a route needs a port: remove health: none");
-        var _ = fields.group(
-                "instances",
-                inner -> Policy.readOfService(inner, new Signal.Owner("", "")),
-                "Its size in each region, with the keys of an autoscaling policy.");
+        Function<Tree, ServicePolicy> policy = fields.group(
+                "instances", ServicePolicy::read, "Its size in each region, with the keys of an autoscaling policy.");
         List<String> regions = Program.regions(fields, inherited);
         List<String> before = Program.words(fields.values(
                 "before",
@@ -68,22 +66,24 @@ public record Service(
                 Kinds.PERIOD_OR_NONE,
                 "5s",
                 "How long a rollout observes its first instance, and at the end all.");
-        return (name, policy) -> {
+        return (name, keys) -> {
             ReleaseProcess process = program.named(application, name);
             List<ServiceRoutes.Route> routes = matches.stream()
                     .distinct()
                     .map(each -> new ServiceRoutes.Route(each.host, each.path, process.service()))
                     .toList();
-            return new Service(process, policy, regions, routes, before, beforeTimeout.toMillis(), watch.toMillis());
+            return new Service(
+                    process,
+                    policy.apply(keys.get("instances")),
+                    regions,
+                    routes,
+                    before,
+                    beforeTimeout.toMillis(),
+                    watch.toMillis());
         };
     }
 
     public Service with(ReleaseProcess other) {
         return new Service(other, policy, regions, routes, before, beforeTimeoutMillis, watchMillis);
-    }
-
-    /** Returns the minimum number of its instances in each region. */
-    public int min() {
-        return Target.ofService("", policy, process).policy().min();
     }
 }

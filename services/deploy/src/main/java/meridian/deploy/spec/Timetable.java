@@ -34,7 +34,7 @@ public interface Timetable {
             Declaration.require(interval >= 1000, "is less than a second");
             return after -> (Math.floorDiv(after, interval) + 1) * interval;
         }
-        ExecutionTime cron = Schedule.CRON.parser().apply(text);
+        ExecutionTime cron = Schedule.CRON.parser().apply(text).times();
         if (text.matches("\\S+\\s+\\*\\s.*")) {
             // A job of every hour also runs in the hour that daylight saving time repeats.
             return after -> cron.nextExecution(

@@ -1,0 +1,52 @@
+package meridian.deploy.spec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import meridian.server.Json;
+import meridian.server.config.YamlText;
+import org.junit.jupiter.api.Test;
+
+class ProgramsTest {
+    private static final String POLICY =
+            "{min: 2, max: 9, signals: {rate: {target: 50}}, schedules: [{start: 0 8 * * *, end: 0 9 * * *, min: 4}]}";
+
+    private static Programs parse(String instances) {
+        String sections = """
+                services:
+                  web:
+                    command: [app]
+                    instances: %s
+                jobs:
+                  report: {command: [app], secrets: KEY}
+                """.formatted(instances);
+        return Programs.parse("shop", YamlText.parse(sections), List.of("eu"));
+    }
+
+    @Test
+    void services_and_jobs_equal_their_stored_copies() {
+        Programs programs = parse(POLICY);
+
+        assertThat(Json.decode(Json.encode(programs), Programs.class)).isEqualTo(programs);
+    }
+
+    @Test
+    void a_policy_that_version_1_0_0_stored_as_yaml_is_no_change() {
+        ObjectNode stored = (ObjectNode) Json.tree(parse(POLICY));
+        stored.withObject("/services/web").put("policy", POLICY);
+
+        assertThat(Json.decode(Json.encode(stored), Programs.class))
+                .isEqualTo(parse(POLICY))
+                .isNotEqualTo(parse("{min: 2}"));
+    }
+
+    @Test
+    void an_inconsistent_policy_is_refused_with_its_line() {
+        assertThatThrownBy(() -> parse("{min: 3, max: 2}"))
+                .hasMessageContainingAll("line 4", "max: must be at least 1, and at least min");
+        assertThatThrownBy(() -> parse("{signals: {busy: {target: 1}}}"))
+                .hasMessageContaining("needs the pipeline driver");
+    }
+}
