@@ -42,7 +42,8 @@ final class ApplicationRoutes {
     /** Parses stored fragments, and returns them in the order of their keys. */
     static Map<String, Tree> parse(Map<String, String> texts) {
         Map<String, Tree> fragments = new TreeMap<>();
-        texts.forEach((key, text) -> fragments.put(key, YamlText.parseUntrusted(text)));
+        texts.forEach((key, text) -> fragments.put(
+                key, key.equals(RoutesOfServices.KEY) ? YamlText.parseGenerated(text) : YamlText.parseUntrusted(text)));
         return fragments;
     }
 

@@ -1,5 +1,8 @@
 package meridian.edge;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +11,7 @@ import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.component.ServiceRoutes;
 import meridian.server.Json;
-import meridian.server.config.YamlText;
+import meridian.server.config.Tree;
 
 /**
  * Turns the routes of applications' services into one {@link GatewayFragment}.
@@ -27,36 +30,41 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
             .thenComparingInt(route -> -route.path().length())
             .thenComparing(ServiceRoutes.Route::toString);
 
-    private String text(List<ServiceRoutes.Route> all) {
-        Map<String, Object> services = new TreeMap<>();
-        all.forEach(route -> services.put(
-                route.service(), Map.of("discover", new TreeMap<>(Map.of("by", "registry", "name", route.service())))));
-        return all.isEmpty()
-                ? ""
-                : YamlText.write(Json.tree(new TreeMap<>(Map.of(
-                        "listeners", Map.of("services", Map.of("address", listen.toString())),
-                        "services", services,
-                        "routes",
-                                all.stream()
-                                        .sorted(ORDER)
-                                        .map(RoutesOfServices::keys)
-                                        .toList()))));
-    }
+    /**
+     * The stored routes. The fields are keys of a {@link GatewayFragment}, so they get its defaults and its limits, and a gateway of version 1.0.0 can read them.
+     */
+    private record Stored(Map<String, Listener> listeners, Map<String, Upstream> services, List<Rule> routes) {}
 
-    private static Map<String, Object> keys(ServiceRoutes.Route route) {
-        Map<String, Object> match = new TreeMap<>(Map.of("path", route.path() + "/*", "host", route.host()));
-        match.remove("host", "");
-        return new TreeMap<>(Map.of("match", match, "service", route.service()));
+    private record Listener(String address) {}
+
+    private record Upstream(Discover discover) {}
+
+    private record Discover(String by, String name) {}
+
+    private record Rule(Match match, String service) {}
+
+    /** @param host omitted for all hosts */
+    private record Match(
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String host, String path) {}
+
+    private JsonNode stored(List<ServiceRoutes.Route> all) {
+        Map<String, Upstream> services = new TreeMap<>();
+        List<Rule> rules = new ArrayList<>();
+        for (ServiceRoutes.Route route : all.stream().sorted(ORDER).toList()) {
+            services.put(route.service(), new Upstream(new Discover("registry", route.service())));
+            rules.add(new Rule(new Match(route.host(), route.path() + "/*"), route.service()));
+        }
+        return Json.tree(new Stored(Map.of("services", new Listener(listen.toString())), services, rules));
     }
 
     @Override
     public void check(List<ServiceRoutes.Route> all) {
-        routes.check(gateway.base(), KEY, YamlText.parseUntrusted(text(all)));
+        routes.check(gateway.base(), KEY, all.isEmpty() ? Tree.EMPTY : Tree.ofUntrusted(stored(all)));
     }
 
     @Override
     public void replace(List<ServiceRoutes.Route> all) {
-        String text = text(all);
+        String text = all.isEmpty() ? "" : stored(all).toString();
         if (!text.equals(routes.all().getOrDefault(KEY, ""))) {
             routes.store(KEY, text);
         }
