@@ -78,7 +78,7 @@ final class DeployOperations {
     }
 
     /** The audit log names the command, since no release records it. Outside the residency it names only the job. */
-    private DeployApi.RunSummary run(Request request, DeployApi.NewRun wanted) {
+    private Endpoints.Write<DeployApi.RunSummary> run(Request request, DeployApi.NewRun wanted) {
         String application = existing(writable(request, wanted.name()));
         parts.credentials().noteDeployment(request, application);
         Optional<Long> seconds = Optional.ofNullable(wanted.timeoutSeconds());
@@ -92,8 +92,7 @@ final class DeployOperations {
                 "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
         ResourceId id = ResourceType.APPLICATION.id(application);
         parts.node().residencies().requireServable(id);
-        return request.audited(
-                "Applications/run",
+        return new Endpoints.Write<>(
                 application + ": " + (parts.node().residencies().allowsHere(id) ? line : wanted.job()),
                 () -> DeployApi.RunSummary.of(
                         wanted.job(),
@@ -102,7 +101,7 @@ final class DeployOperations {
     }
 
     private void registerRuns(Endpoints api) {
-        api.read(DeployApi.RUN, this::run);
+        api.write(DeployApi.RUN, "Applications/run", this::run);
         api.read(
                 DeployApi.RUNS,
                 (request, filter) -> state.runsOf(readable(request, filter.name())).entrySet().stream()
@@ -148,24 +147,22 @@ final class DeployOperations {
                                     .toList()))
                     .toArray(DeployApi.SecretSummary[]::new);
         });
-        api.read(DeployApi.SET_SECRET, (request, wanted) -> {
+        api.write(DeployApi.SET_SECRET, "Secrets/set", (request, wanted) -> {
             String name = writable(request, wanted.name());
             String secret = Program.VARIABLE.parser().apply(wanted.secret());
             parts.credentials().noteDeployment(request, name);
-            return request.audited(
-                    "Secrets/set",
-                    name + ": " + secret,
-                    () -> parts.secrets().set(name, secret, wanted.value(), request.owner()));
+            return new Endpoints.Write<>(
+                    name + ": " + secret, () -> parts.secrets().set(name, secret, wanted.value(), request.owner()));
         });
-        api.read(DeployApi.DELETE_SECRET, (request, wanted) -> {
+        api.write(DeployApi.DELETE_SECRET, "Secrets/delete", (request, wanted) -> {
             String name = writable(request, wanted.name());
             String secret = Program.VARIABLE.parser().apply(wanted.secret());
-            return request.audited("Secrets/delete", name + ": " + secret, () -> {
+            return new Endpoints.Write<>(name + ": " + secret, () -> {
                 parts.secrets().delete(name, secret);
                 return true;
             });
         });
-        api.read(BuildApi.BEGIN, (request, upload) -> {
+        api.audited(BuildApi.BEGIN, (request, upload) -> {
             String name = writable(request, upload.name());
             return parts.builds()
                     .begin(upload, Release.buildsOf(state.inUse(name)), Release.buildsOf(state.releases(name)));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.access.Authorizer;
 import meridian.command.ApiCall;
 import meridian.component.NodeContext;
@@ -24,6 +25,9 @@ public final class Endpoints {
         R handle(Request request, Q body) throws InterruptedException, ExecutionException;
     }
 
+    /** A change that a request may make, and what the audit log says it concerns. */
+    public record Write<R>(String auditTarget, Supplier<R> change) {}
+
     /** @param checksAll whether the denial also applies to requests that are no more than a name */
     Endpoints(Api api, NodeContext node, Function<Authorizer, Optional<String>> denial, boolean checksAll) {
         this.api = api;
@@ -39,6 +43,19 @@ public final class Endpoints {
             request.auditSuccess();
             return response;
         });
+    }
+
+    /**
+     * Adds a change that the audit log describes in its own words, with its outcome. The handler is called like that of {@link #read}. It checks the request, and returns the change without making it.
+     */
+    public <Q, R> void write(ApiCall<Q, R> call, String action, Handler<Q, Write<R>> handler) {
+        add(
+                call,
+                (request, body) -> {
+                    Write<R> write = handler.handle(request, body);
+                    return request.audited(action, write.auditTarget, write.change);
+                },
+                () -> catchUp(node));
     }
 
     /** Adds a handler that sees all acknowledged changes of the system state. */
