@@ -27,7 +27,9 @@ import meridian.component.api.Request;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.ProgramsKind;
 import meridian.deploy.spec.QuotaKind;
+import meridian.deploy.state.Cause;
 import meridian.deploy.state.DeployState;
+import meridian.deploy.state.DeployState.Draft;
 import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
@@ -120,7 +122,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                     seen,
                     programs,
                     _ -> false,
-                    new Reason(request.owner(), "apply", differences, sections));
+                    new Draft(request.owner(), Cause.APPLY, "", differences, sections));
             if (number.isPresent()) {
                 return awaitEnd(application, number.getAsInt(), progress);
             }
@@ -139,10 +141,8 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         return "";
     }
 
-    private record Reason(String author, String cause, List<String> differences, String sections) {}
-
     private OptionalInt begin(
-            String application, Deployment seen, Programs programs, Predicate<String> restarted, Reason reason) {
+            String application, Deployment seen, Programs programs, Predicate<String> restarted, Draft draft) {
         // The periodic cleanup alone would let a client store thousands of releases.
         state.prune(application, seen);
         programs.origins()
@@ -150,15 +150,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 .distinct()
                 .forEach(hash -> parts.builds().use(application, hash));
         return state.begin(
-                application,
-                seen,
-                new DeployState.Draft(
-                        reason.author,
-                        reason.cause,
-                        reason.differences,
-                        reason.sections,
-                        (number, current) -> programs.numbered(number, current, restarted),
-                        reason.cause.equals("apply")));
+                application, seen, draft, (number, current) -> programs.numbered(number, current, restarted));
     }
 
     private static Refusal busy(String application) {
@@ -259,7 +251,12 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                         seen,
                         programs,
                         _ -> false,
-                        new Reason(request.owner(), "rollback to " + earlier.number(), List.of(), earlier.sections()))
+                        new Draft(
+                                request.owner(),
+                                Cause.ROLLBACK,
+                                "to " + earlier.number(),
+                                List.of(),
+                                earlier.sections()))
                 .orElseThrow(() -> busy(application));
     }
 
@@ -278,23 +275,23 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 service == null || services.contains(service),
                 NOT_FOUND,
                 Spelling.unknown("service", String.valueOf(service), services));
-        Reason reason = new Reason(
-                request.owner(), service == null ? "restart" : "restart of " + service, List.of(), current.sections());
+        Draft draft = new Draft(
+                request.owner(), Cause.RESTART, service == null ? "" : "of " + service, List.of(), current.sections());
         return begin(
                         application,
                         seen,
                         current.programs().withOrigins(parts.secrets()::newest),
                         name -> service == null || name.equals(service),
-                        reason)
+                        draft)
                 .orElseThrow(() -> busy(application));
     }
 
     /** Runs on the leader. Replaces all instances, so that they get new tokens. Returns false if the deployment has changed meanwhile. */
     boolean restartForCredentials(String application, Deployment seen) {
         Release current = state.release(application, seen.current());
-        Reason reason = new Reason("", "revoked token", List.of(), current.sections());
+        Draft draft = new Draft("", Cause.REVOKED_TOKEN, "", List.of(), current.sections());
         return current.programs().services().isEmpty()
-                || begin(application, seen, current.programs().withOrigins(parts.secrets()::newest), _ -> true, reason)
+                || begin(application, seen, current.programs().withOrigins(parts.secrets()::newest), _ -> true, draft)
                         .isPresent();
     }
 
@@ -322,7 +319,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                     seen,
                     programs,
                     _ -> false,
-                    new Reason(author, "secrets", changed, current.sections()));
+                    new Draft(author, Cause.SECRETS, "", changed, current.sections()));
         }
     }
 

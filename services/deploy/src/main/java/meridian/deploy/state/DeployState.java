@@ -43,18 +43,11 @@ public final class DeployState {
     private final Clock clock;
 
     /**
-     * What a new release is made of.
+     * What a new release says about itself.
      *
-     * @param programs gives the current ones the next number
-     * @param runsCommands whether its release commands run
+     * @param detail of its cause, such as "to 3"; empty for none
      */
-    public record Draft(
-            String author,
-            String cause,
-            List<String> differences,
-            String sections,
-            BiFunction<Integer, Programs, Programs> programs,
-            boolean runsCommands) {}
+    public record Draft(String author, Cause cause, String detail, List<String> differences, String sections) {}
 
     public DeployState(SystemState state, Clock clock) {
         this.state = state;
@@ -191,9 +184,11 @@ public final class DeployState {
      * Creates the next release, which succeeds at once if it changes no service.
      *
      * @param seen what the draft is based on
+     * @param numbering returns the services and jobs for the number of the release and the current ones
      * @return its number; nothing if the deployment has changed meanwhile, or a rollout is in progress
      */
-    public OptionalInt begin(String application, Deployment seen, Draft draft) {
+    public OptionalInt begin(
+            String application, Deployment seen, Draft draft, BiFunction<Integer, Programs, Programs> numbering) {
         return state.transact(txn -> {
             Deployment before = deployment(application).get(txn).orElse(Deployment.NONE);
             boolean isStarted = started(application).get(txn).isPresent();
@@ -209,7 +204,7 @@ public final class DeployState {
                     .orElse(Release.NONE)
                     .programs();
             // After a restore nothing runs, so every process counts as changed.
-            Programs programs = draft.programs.apply(number, isStarted ? current : Programs.NONE);
+            Programs programs = numbering.apply(number, isStarted ? current : Programs.NONE);
             boolean isImmediate = programs.services().equals(current.services());
             List<String> differences = draft.differences.size() <= DIFFERENCES_MAX
                     ? draft.differences
@@ -222,14 +217,15 @@ public final class DeployState {
                                     number,
                                     clock.unixMillis(),
                                     draft.author,
-                                    draft.cause,
+                                    draft.cause.describe(draft.detail),
                                     differences,
                                     draft.sections,
                                     programs,
                                     isImmediate ? Release.State.SUCCEEDED : Release.State.DEPLOYING,
                                     "",
                                     null));
-            Rollout rollout = Rollout.at(draft.runsCommands ? Rollout.Stage.COMMANDS : Rollout.Stage.CANARY);
+            Rollout rollout =
+                    Rollout.at(draft.cause.runsReleaseCommands() ? Rollout.Stage.COMMANDS : Rollout.Stage.CANARY);
             put(
                     txn,
                     application,
