@@ -2,6 +2,7 @@ package meridian.deploy.state;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
+import java.util.function.Consumer;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -88,54 +89,15 @@ public record Run(
     }
 
     Run numbered(long next) {
-        return new Run(
-                next,
-                trigger,
-                release,
-                command,
-                limits,
-                dueMillis,
-                attempt,
-                node,
-                state,
-                startedMillis,
-                changedMillis,
-                exitCode,
-                message);
+        return with(copy -> copy.number = next);
     }
 
     public Run on(String other) {
-        return new Run(
-                number,
-                trigger,
-                release,
-                command,
-                limits,
-                dueMillis,
-                attempt,
-                other,
-                state,
-                startedMillis,
-                changedMillis,
-                exitCode,
-                message);
+        return with(copy -> copy.node = other);
     }
 
     public Run started(long millis) {
-        return new Run(
-                number,
-                trigger,
-                release,
-                command,
-                limits,
-                dueMillis,
-                attempt,
-                node,
-                State.RUNNING,
-                millis,
-                millis,
-                null,
-                "");
+        return enter(State.RUNNING, millis, "").with(copy -> copy.startedMillis = millis);
     }
 
     public Run enter(State next, long millis, String reason) {
@@ -143,20 +105,12 @@ public record Run(
     }
 
     public Run ended(State next, long millis, @Nullable Integer code, String reason) {
-        return new Run(
-                number,
-                trigger,
-                release,
-                command,
-                limits,
-                dueMillis,
-                attempt,
-                node,
-                next,
-                startedMillis,
-                millis,
-                code,
-                reason);
+        return with(copy -> {
+            copy.state = next;
+            copy.changedMillis = millis;
+            copy.exitCode = code;
+            copy.message = reason;
+        });
     }
 
     /** Returns it as stopping, or as cancelled if it has not started. */
@@ -167,7 +121,47 @@ public record Run(
     }
 
     public Run repeated(int ofRelease, long millis) {
-        return new Run(
-                0, trigger, ofRelease, command, limits, dueMillis, attempt + 1, "", State.PENDING, 0, millis, null, "");
+        return pending(trigger, ofRelease, command, limits, dueMillis).with(copy -> {
+            copy.attempt = attempt + 1;
+            copy.changedMillis = millis;
+        });
+    }
+
+    private Run with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return copy.toRun();
+    }
+
+    /** Has the components that change, so that a method can set them by name. */
+    private final class Copy {
+        long number = Run.this.number;
+        int attempt = Run.this.attempt;
+        String node = Run.this.node;
+        State state = Run.this.state;
+        long startedMillis = Run.this.startedMillis;
+        long changedMillis = Run.this.changedMillis;
+
+        @Nullable
+        Integer exitCode = Run.this.exitCode;
+
+        String message = Run.this.message;
+
+        Run toRun() {
+            return new Run(
+                    number,
+                    trigger,
+                    release,
+                    command,
+                    limits,
+                    dueMillis,
+                    attempt,
+                    node,
+                    state,
+                    startedMillis,
+                    changedMillis,
+                    exitCode,
+                    message);
+        }
     }
 }
