@@ -150,11 +150,19 @@ final class FleetPlan {
         return size == 0 || outdated().isEmpty() ? size : Math.min(max, size + 1);
     }
 
-    /** When its replacement is ready; or, if there is no room for one more instance, when all are ready. */
+    /**
+     * Returns whether an outdated instance may stop now.
+     *
+     * <p>For example, three old instances are ready, and the size is 3. With a maximum of 4, a new instance starts beside them. Once it is ready there are four, so one old instance is spare. If an old one fails its health checks meanwhile, three others are ready, and it stops since it serves nothing. With a maximum of 3 no new instance can start, so an old one stops first, but only while all are ready.
+     */
     private boolean canReplace(Assignment old, int size, int max) {
         long ready = active().stream().filter(this::isReady).count();
-        boolean inPlace = hasCapacity() ? ready >= max : !host(old.node()).draining;
-        return ready > size || (ready == size && !isReady(old)) || (ready == running() && inPlace);
+        boolean hasSpare = ready > size;
+        boolean oldServesNothing = ready == size && !isReady(old);
+        // If all nodes are full, stopping frees a slot, unless that is on a node which is being drained.
+        boolean onlyStoppingMakesRoom = hasCapacity() ? ready >= max : !host(old.node()).draining;
+        boolean mustReplaceInPlace = onlyStoppingMakesRoom && ready == running();
+        return hasSpare || oldServesNothing || mustReplaceInPlace;
     }
 
     boolean hasCapacity() {
