@@ -15,6 +15,7 @@ import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
+import meridian.server.PipeWorker;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A process that runs the jobs of one user, one at a time. DuckDB's own limits and its cancellation are cooperative, so a job is ended by
  * killing the process, which affects no other job.
  */
-final class Worker implements Supervisor.Program, AutoCloseable {
+final class Worker implements PipeWorker.Program, AutoCloseable {
     /** A query can allocate about a gigabyte per second. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -35,9 +36,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     private final NodeContext node;
     private final long memoryBytes;
     private final Path folder;
-    private final CompletableFuture<PipeRpc> ready = new CompletableFuture<>();
-    private final CompletableFuture<String> crash = new CompletableFuture<>();
-    private final Supervisor supervisor;
+    private final PipeWorker process;
     private volatile @Nullable QueryJob job;
     private volatile long idleSince;
     private volatile boolean closed;
@@ -47,7 +46,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         this.node = node;
         this.memoryBytes = config.memory();
         this.folder = userFolder.resolve("worker-" + id);
-        this.supervisor = Supervisor.start(
+        this.process = new PipeWorker(
                 new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL),
                 this,
                 node.environment(),
@@ -57,18 +56,15 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     /** Throws unless the task succeeds. */
     void run(QueryJob next, QueryWorkerApi.Run run, Duration timeout) {
         job = next;
-        CompletableFuture<String> response = ready.thenCompose(rpc -> rpc.call(QueryWorkerApi.RUN, run)
-                .thenApply(_ -> "")
-                // If the pipe is closed, the supervisor is about to report why.
-                .exceptionallyCompose(
-                        e -> rpc.hasEnded() ? crash : CompletableFuture.completedFuture(Tasks.messageOf(e))));
-        String error = CompletableFuture.anyOf(response, crash, next.error)
+        CompletableFuture<String> response =
+                process.call(QueryWorkerApi.RUN, run).handle((_, e) -> e == null ? "" : Tasks.messageOf(e));
+        Object end = CompletableFuture.anyOf(response, process.ended(), next.error)
                 .completeOnTimeout(
                         "The query exceeded query.timeout, which is " + Formats.duration(timeout.toMillis()) + ".",
                         timeout.toMillis(),
                         TimeUnit.MILLISECONDS)
-                .join()
-                .toString();
+                .join();
+        String error = end instanceof Refusal crash ? crash.getMessage() : end.toString();
         job = null;
         idleSince = node.environment().ticker().nanos();
         if (!response.isDone()) {
@@ -81,15 +77,15 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     }
 
     boolean hasStarted() {
-        return ready.isDone();
+        return process.hasStarted();
     }
 
     boolean isAlive() {
-        return !closed && !crash.isDone() && !(ready.isDone() && ready.join().hasEnded());
+        return !closed && process.isAlive();
     }
 
     Optional<String> crash() {
-        return crash.isDone() ? Optional.of(crash.join()) : Optional.empty();
+        return process.ended().isDone() ? Optional.of(process.ended().join().getMessage()) : Optional.empty();
     }
 
     Duration idleTime() {
@@ -117,13 +113,13 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     }
 
     @Override
-    public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
-        PipeRpc rpc = PipeRpc.to(process);
+    public Supervisor.Instance awaitReady(PipeRpc rpc) throws InterruptedException, ExecutionException {
+
         SourceAccess.serve(rpc, () -> Objects.requireNonNull(job, "The query has ended.").access);
         rpc.call(QueryWorkerApi.PROGRESS, true).get();
-        ready.complete(rpc);
+
         return new Supervisor.Instance() {
-            private CompletableFuture<?> progress = ready;
+            private CompletableFuture<?> progress = CompletableFuture.completedFuture(true);
 
             // A worker that does not respond runs into the timeout of its query.
             @Override
@@ -137,24 +133,19 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         };
     }
 
-    /** The last log line may show data that a view hides. */
     @Override
-    public boolean failed(Supervisor.Exit exit) {
-        crash.complete(
-                exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED
-                                || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT
+    public Refusal explain(PipeWorker.Crash crash) {
+        return new Refusal(
+                REFUSED,
+                crash.ofMemory()
                         ? "The query exceeded query.memory, which is " + Formats.bytes(memoryBytes) + "."
-                        : "The worker failed: "
-                                + (hasStarted()
-                                        ? exit.message()
-                                        : exit.describe().reveal()) + ".");
-        return false;
+                        : "The worker failed: " + crash.message() + ".");
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        supervisor.close();
+        process.close();
         node.environment().disk().delete(folder);
     }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +21,7 @@ import meridian.component.Startup;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
+import meridian.server.PipeWorker;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
@@ -43,7 +43,7 @@ public final class WorkerProcess implements AutoCloseable {
     private final Path folder;
     private final Path cacheFolder;
     private final AtomicLong folders = new AtomicLong();
-    private @Nullable Child child;
+    private @Nullable PipeWorker child;
     private long calledNanos;
     private boolean closed;
 
@@ -58,14 +58,7 @@ public final class WorkerProcess implements AutoCloseable {
         disk.delete(folder);
     }
 
-    private final class Child implements Supervisor.Program {
-        final CompletableFuture<PipeRpc> ready = new CompletableFuture<>();
-        final CompletableFuture<Refusal> ended = new CompletableFuture<>();
-        final Supervisor supervisor = Supervisor.start(
-                new Supervisor.Settings("telemetry-worker", config.workerMemory(), POLL_INTERVAL),
-                this,
-                node.environment(),
-                node.sandboxes());
+    private final class Child implements PipeWorker.Program {
 
         @Override
         public List<String> command(Sandbox sandbox) {
@@ -86,10 +79,10 @@ public final class WorkerProcess implements AutoCloseable {
         }
 
         @Override
-        public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
-            PipeRpc rpc = PipeRpc.to(process);
+        public Supervisor.Instance awaitReady(PipeRpc rpc) throws InterruptedException, ExecutionException {
+
             rpc.call(TelemetryWorkerApi.PING, true).get();
-            ready.complete(rpc);
+
             AtomicBoolean hasResponded = new AtomicBoolean(true);
             return () -> {
                 boolean responded = hasResponded.getAndSet(false);
@@ -100,35 +93,24 @@ public final class WorkerProcess implements AutoCloseable {
             };
         }
 
-        /** Its last log line may quote an application's data. */
         @Override
-        public boolean failed(Supervisor.Exit exit) {
-            boolean ofMemory = exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED
-                    || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT;
-            ended.complete(
-                    ofMemory && ready.isDone()
-                            ? new Refusal(REFUSED, "The worker exceeded telemetry.worker-memory.")
-                            : new Refusal(
-                                    UNAVAILABLE,
-                                    "The telemetry worker failed: "
-                                            + (ready.isDone()
-                                                    ? exit.message()
-                                                    : exit.describe().reveal()) + "."));
-            return false;
-        }
-
-        void stop(String reason) {
-            ended.complete(new Refusal(UNAVAILABLE, reason));
-            supervisor.close();
+        public Refusal explain(PipeWorker.Crash crash) {
+            return crash.ofMemory() && crash.hadStarted()
+                    ? new Refusal(REFUSED, "The worker exceeded telemetry.worker-memory.")
+                    : new Refusal(UNAVAILABLE, "The telemetry worker failed: " + crash.message() + ".");
         }
     }
 
-    private synchronized Child running() {
+    private synchronized PipeWorker running() {
         if (closed) {
             throw new Refusal(UNAVAILABLE, "The node is stopping.");
         }
-        if (child == null || child.ended.isDone()) {
-            child = new Child();
+        if (child == null || child.ended().isDone()) {
+            child = new PipeWorker(
+                    new Supervisor.Settings("telemetry-worker", config.workerMemory(), POLL_INTERVAL),
+                    new Child(),
+                    node.environment(),
+                    node.sandboxes());
         }
         calledNanos = node.environment().ticker().nanos();
         return child;
@@ -140,13 +122,10 @@ public final class WorkerProcess implements AutoCloseable {
 
     /** @throws Refusal with the code {@code UNAVAILABLE} unless the request itself may be at fault */
     public <Q, R> R call(PipeRpc.Method<Q, R> method, Q request) {
-        Child current = running();
-        // If the pipe is closed, the supervisor is about to report why.
-        CompletableFuture<R> response = current.ready.thenCompose(rpc -> rpc.call(method, request)
-                .exceptionallyCompose(
-                        e -> rpc.hasEnded() ? new CompletableFuture<>() : CompletableFuture.failedFuture(e)));
+        PipeWorker current = running();
+        CompletableFuture<R> response = current.call(method, request);
         try {
-            if (CompletableFuture.anyOf(response, current.ended).get(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            if (CompletableFuture.anyOf(response, current.ended()).get(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     instanceof Refusal ended) {
                 throw ended;
             }
@@ -154,8 +133,8 @@ public final class WorkerProcess implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new Refusal(REFUSED, Tasks.messageOf(e), e);
         } catch (TimeoutException e) {
-            current.stop("The telemetry worker did not respond, and was stopped.");
-            throw new Refusal(REFUSED, Tasks.messageOf(current.ended.join()), e);
+            current.stop(new Refusal(UNAVAILABLE, "The telemetry worker did not respond, and was stopped."));
+            throw new Refusal(REFUSED, Tasks.messageOf(current.ended().join()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Refusal(UNAVAILABLE, "The call was interrupted.", e);
@@ -174,27 +153,26 @@ public final class WorkerProcess implements AutoCloseable {
     }
 
     public synchronized boolean isRunning() {
-        return child != null && !child.ended.isDone();
+        return child != null && !child.ended().isDone();
     }
 
-    /** The supervisor kills it if that lasts. */
     public synchronized boolean isStalled() {
-        return child != null
-                && !child.ended.isDone()
-                && child.supervisor.status().state() == Supervisor.State.FAILED;
+        return child != null && child.isStalled();
     }
 
     synchronized void stopIfIdle() {
         if (child != null
                 && config.startup() != Startup.ALWAYS
                 && node.environment().ticker().since(calledNanos).compareTo(IDLE_TIMEOUT) > 0) {
-            child.stop("The telemetry worker was idle.");
+            child.stop(new Refusal(UNAVAILABLE, "The telemetry worker was idle."));
         }
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        Optional.ofNullable(child).ifPresent(each -> each.stop("The node is stopping."));
+        if (child != null) {
+            child.stop(new Refusal(UNAVAILABLE, "The node is stopping."));
+        }
     }
 }
