@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.access.AuditLog;
 import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
@@ -29,6 +30,7 @@ import meridian.cluster.Cluster;
 import meridian.cluster.JobScheduler;
 import meridian.cluster.Jobs;
 import meridian.cluster.Site;
+import meridian.command.ApiCall;
 import meridian.component.AdminAuth;
 import meridian.component.Component;
 import meridian.component.ComponentServices;
@@ -40,6 +42,7 @@ import meridian.component.ImpactReport;
 import meridian.component.Listeners;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
+import meridian.component.NodeReport;
 import meridian.component.NodeSettings;
 import meridian.component.PendingRestore;
 import meridian.component.Quarantine;
@@ -293,12 +296,14 @@ public final class Node implements AutoCloseable {
                 cluster,
                 store.control(),
                 new Api(
-                        context,
-                        new ClusterLocks(cluster, store.control(), ports.randomness()),
+                        new NodeApiContext(context, new ClusterLocks(cluster, store.control(), ports.randomness())),
                         Runtime.getRuntime().maxMemory() / API_HEAP_SHARE),
                 new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
                 status,
                 quarantine));
+        context.api()
+                .forAllUsers()
+                .local(NodeReport.PORTS, (_, _) -> context.report().ports().toArray(NodeReport.Port[]::new));
         quarantine.register(context);
         new AccessApi(context).register();
         Applications applications = new Applications(contextOf(Applications.NAME), config);
@@ -427,7 +432,11 @@ public final class Node implements AutoCloseable {
 
     private void openOperatorsPort(EventLoops loops, Map<String, AdminHandler> pages) {
         Map<String, AdminHandler> all = new HashMap<>(pages);
-        all.putAll(context().api().pages());
+        // The console uses the administration API on this port.
+        AdminHandler api = new AdminAuth(context())
+                .forUsers(
+                        (http, caller) -> context().api().respond(http, caller).join());
+        Stream.of("GET", "PUT", "POST", "DELETE").forEach(method -> all.put(method + " " + ApiCall.PREFIX + "*", api));
         running.forEach((name, component) -> {
             component.pages().forEach((request, page) -> all.put(request.replaceFirst(" ", " /api/" + name), page));
             all.putAll(component.pagesByPath());

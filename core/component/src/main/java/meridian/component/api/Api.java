@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AccessProblem;
 import meridian.access.Caller;
@@ -27,11 +26,7 @@ import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
-import meridian.component.AdminAuth;
-import meridian.component.NodeContext;
-import meridian.component.NodeReport;
 import meridian.component.StoreReplies;
-import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Refusal;
@@ -52,9 +47,9 @@ public final class Api {
 
     static final int NAME_LENGTH_MAX = 512;
 
-    private final NodeContext node;
+    private final ApiContext node;
     private final CallQuotas quotas;
-    private final ClusterLocks locks;
+
     private volatile Function<ResourceId, Optional<String>> applications = _ -> Optional.empty();
     private final List<DataFlow.Source> flows = new CopyOnWriteArrayList<>();
     private volatile PortCheck ports = (_, _) -> Optional.empty();
@@ -82,11 +77,11 @@ public final class Api {
     }
 
     /** @param bytesMax the memory for the requests of all users; root has as much again */
-    public Api(NodeContext node, ClusterLocks locks, long bytesMax) {
+    public Api(ApiContext node, long bytesMax) {
         this.node = node;
-        this.locks = locks;
+
         this.quotas = new CallQuotas(bytesMax);
-        forAllUsers().local(NodeReport.PORTS, (_, _) -> node.report().ports().toArray(NodeReport.Port[]::new));
+
         forAllUsers().local(CURRENT_USER, (request, _) -> request.owner());
         forAllUsers()
                 .local(
@@ -135,7 +130,7 @@ public final class Api {
 
     /** Returns a handler that has no endpoints. */
     public <S, T> ResourceHandler<S, T> handlerOf(Resource<S, T> resource) {
-        return new ResourceHandler<>(resource, node, locks, (wanted, open) -> ports.problem(wanted, open));
+        return new ResourceHandler<>(resource, node, this);
     }
 
     /** Returns nothing if the kind's component does not run on this node. */
@@ -157,6 +152,10 @@ public final class Api {
 
     public void checkPortsWith(PortCheck check) {
         ports = check;
+    }
+
+    Optional<String> portProblem(ResourceKind.Port wanted, List<ResourceKind.Port> open) {
+        return ports.problem(wanted, open);
     }
 
     /** Sets the function that returns the name of the application that has a resource. */
@@ -198,7 +197,7 @@ public final class Api {
     }
 
     public ClusterLocks locks() {
-        return locks;
+        return node.locks();
     }
 
     void add(ApiCall<?, ?> call, Handler handler) {
@@ -294,13 +293,5 @@ public final class Api {
             default ->
                 new ApiError(Tasks.isBug(failure) ? Refusal.Code.INTERNAL : Refusal.Code.UNKNOWN_OUTCOME, message);
         };
-    }
-
-    /** Returns the same API as pages of the admin port, where the console uses it. */
-    public Map<String, AdminHandler> pages() {
-        AdminHandler page = new AdminAuth(node)
-                .forUsers((http, caller) -> respond(http, caller).join());
-        return Stream.of("GET", "PUT", "POST", "DELETE")
-                .collect(Collectors.toMap(method -> method + " " + ApiCall.PREFIX + "*", _ -> page));
     }
 }

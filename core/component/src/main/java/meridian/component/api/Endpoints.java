@@ -7,8 +7,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.access.Authorizer;
 import meridian.command.ApiCall;
-import meridian.component.NodeContext;
-import meridian.component.StoreReplies;
 import meridian.server.AdminRequest;
 import meridian.server.Json;
 import meridian.server.Refusal;
@@ -16,7 +14,7 @@ import meridian.server.Refusal;
 /** Adds the handlers of {@link ApiCall}s to the {@link Api}, for one group of users. */
 public final class Endpoints {
     private final Api api;
-    private final NodeContext node;
+    private final ApiContext node;
     private final Function<Authorizer, Optional<String>> denial;
     private final boolean checksAll;
 
@@ -29,7 +27,7 @@ public final class Endpoints {
     public record Write<R>(String auditTarget, Supplier<R> change) {}
 
     /** @param checksAll whether the denial also applies to requests that are no more than a name */
-    Endpoints(Api api, NodeContext node, Function<Authorizer, Optional<String>> denial, boolean checksAll) {
+    Endpoints(Api api, ApiContext node, Function<Authorizer, Optional<String>> denial, boolean checksAll) {
         this.api = api;
         this.node = node;
         this.denial = denial;
@@ -55,21 +53,17 @@ public final class Endpoints {
                     Write<R> write = handler.handle(request, body);
                     return request.audited(action, write.auditTarget, write.change);
                 },
-                () -> catchUp(node));
+                node::catchUp);
     }
 
     /** Adds a handler that sees all acknowledged changes of the system state. */
     public <Q, R> void read(ApiCall<Q, R> call, Handler<Q, R> handler) {
-        add(call, handler, () -> catchUp(node));
+        add(call, handler, node::catchUp);
     }
 
     /** Adds a handler that needs no leader. */
     public <Q, R> void local(ApiCall<Q, R> call, Handler<Q, R> handler) {
         add(call, handler, () -> {});
-    }
-
-    static void catchUp(NodeContext node) {
-        StoreReplies.await(node.group().catchUp());
     }
 
     private <Q, R> void add(ApiCall<Q, R> call, Handler<Q, R> handler, Runnable first) {

@@ -9,19 +9,18 @@ import meridian.access.Caller;
 import meridian.access.Permission.Action;
 import meridian.base.Bytes;
 import meridian.command.ApiError;
-import meridian.component.NodeContext;
 import meridian.server.Refusal;
 
 /** One call of the administration API. It authorizes the caller, and audits denials. */
 public final class Request {
-    private final NodeContext node;
+    private final ApiContext node;
     private final Caller caller;
     private final String from;
     private final String action;
     private volatile String target;
 
     /** @param action its name in the audit log */
-    Request(NodeContext node, Caller caller, String from, String action, String target) {
+    Request(ApiContext node, Caller caller, String from, String action, String target) {
         this.node = node;
         this.caller = caller;
         this.from = from;
@@ -29,7 +28,7 @@ public final class Request {
         this.target = target;
     }
 
-    /** Returns the caller for what a user has left behind. Without access control it was permitted when it was created. */
+    /** Returns the identity under which a stored resource, such as a pipeline, acts for its owner. Without access control it was permitted when it was created. */
     public static Caller callerOf(String owner) {
         return new Caller.Certified(owner.isEmpty() ? Access.ROOT : owner);
     }
@@ -44,7 +43,7 @@ public final class Request {
     }
 
     public Authorizer user() {
-        return node.access().authorizer(caller);
+        return node.authorizer(caller);
     }
 
     /** Returns the user's name; empty while access control is off. */

@@ -26,7 +26,6 @@ import meridian.cluster.ResourceId;
 import meridian.cluster.Survival;
 import meridian.cluster.SystemState;
 import meridian.cluster.VoterPlacement;
-import meridian.component.NodeContext;
 import meridian.server.AdminRequest;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
@@ -42,9 +41,8 @@ public final class ResourceHandler<S, T> {
 
     private final Resource<S, T> resource;
     private final ResourceKind<S, T> kind;
-    private final NodeContext node;
-    private final ClusterLocks locks;
-    private final Api.PortCheck ports;
+    private final ApiContext node;
+    private final Api api;
 
     /** @param versions the resource must have each of these, where {@code *} is any */
     private record Preconditions(boolean mustBeNew, List<String> versions) {
@@ -62,12 +60,11 @@ public final class ResourceHandler<S, T> {
         }
     }
 
-    ResourceHandler(Resource<S, T> resource, NodeContext node, ClusterLocks locks, Api.PortCheck ports) {
-        this.ports = ports;
+    ResourceHandler(Resource<S, T> resource, ApiContext node, Api api) {
         this.resource = resource;
         this.kind = resource.kind();
         this.node = node;
-        this.locks = locks;
+        this.api = api;
     }
 
     public Resource<S, T> resource() {
@@ -97,7 +94,7 @@ public final class ResourceHandler<S, T> {
 
     private void require(Request request, Resource.Use use, String name) {
         if (use != Resource.Use.SEE || resource.readsNeedLeader()) {
-            Endpoints.catchUp(node);
+            node.catchUp();
         }
         request.require(name, resource.denial(request.user(), use, name));
     }
@@ -108,7 +105,7 @@ public final class ResourceHandler<S, T> {
             throw RequestBody.invalid("limit", "is not a whole number from 1");
         }
         if (resource.readsNeedLeader()) {
-            Endpoints.catchUp(node);
+            node.catchUp();
         }
         int size = Math.min(Integer.parseInt(limit), PAGE_MAX);
         String after = http.parameter("after").orElse("");
@@ -175,7 +172,7 @@ public final class ResourceHandler<S, T> {
     }
 
     private ClusterLocks.Lock lock(String name) {
-        return locks.acquire(kind.label(name), LOCK_TIMEOUT);
+        return node.locks().acquire(kind.label(name), LOCK_TIMEOUT);
     }
 
     private Optional<S> requireVersion(String name, Preconditions preconditions) {
@@ -206,8 +203,7 @@ public final class ResourceHandler<S, T> {
                 .orElseGet(() -> declareNew(name, settings));
         S wanted = resource.complete(kind.parse(declaration), current);
         Residency residency = declaration.residency().orThrow();
-        Residency bound =
-                kind.hasResidency() ? node.api().residencyOfApplicationWith(kind.id(name)) : Residency.ANYWHERE;
+        Residency bound = kind.hasResidency() ? api.residencyOfApplicationWith(kind.id(name)) : Residency.ANYWHERE;
         Refusal.unless(
                 residency.isWithin(bound),
                 REFUSED,
@@ -235,15 +231,13 @@ public final class ResourceHandler<S, T> {
             DataFlow.requireAllowed(
                     Stream.concat(
                             resource.flows(name, wanted, next),
-                            node.api()
-                                    .flowsAffectedBy(next)
-                                    .filter(flow -> !flow.by().equals(kind.id(name)))),
+                            api.flowsAffectedBy(next).filter(flow -> !flow.by().equals(kind.id(name)))),
                     next);
             resource.check(request, change);
             List<ResourceKind.Port> open = current.map(spec -> kind.ports(declaration.with(Tree.of(kind.keys(spec)))))
                     .orElse(List.of());
             for (ResourceKind.Port port : kind.ports(declaration)) {
-                ports.problem(port, open).ifPresent(problem -> {
+                api.portProblem(port, open).ifPresent(problem -> {
                     throw RequestBody.invalid(port.path(), problem);
                 });
             }
