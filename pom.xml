@@ -32,6 +32,7 @@
     <module>core/command</module>
     <module>core/s3</module>
     <module>core/cluster</module>
+    <module>core/api</module>
     <module>core/component</module>
     <module>core/node</module>
     <module>testing/cluster</module>
@@ -215,6 +216,11 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-cluster</artifactId>
     </dependency>
     <dependency>

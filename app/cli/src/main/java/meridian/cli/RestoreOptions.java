@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Disk;
+import meridian.base.Formats;
 import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
@@ -16,7 +17,6 @@ import meridian.command.Failure;
 import meridian.command.ProgressBar;
 import meridian.command.RestoreTarget;
 import meridian.command.Screen;
-import meridian.component.Formats;
 import meridian.node.NodeConfig;
 import picocli.CommandLine.Mixin;
 

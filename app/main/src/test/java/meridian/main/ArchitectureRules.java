@@ -53,18 +53,41 @@ final class ArchitectureRules {
             Map.entry("paxos", List.of("base")),
             Map.entry("store", List.of("base", "server", "access", "raft", "paxos")),
             Map.entry("command", List.of("protocol", "base", "server")),
-            Map.entry("component", List.of("base", "server", "access", "net", "raft", "store", "command", "cluster")),
+            Map.entry(
+                    "component",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "api")),
+            Map.entry("api", List.of("base", "server", "access", "net", "raft", "store", "command", "cluster")),
             Map.entry("cluster", List.of("base", "server", "net", "raft", "store")),
-            Map.entry("time", List.of("base", "server", "net", "command", "cluster", "component")),
+            Map.entry("time", List.of("base", "server", "net", "command", "cluster", "api", "component")),
             Map.entry(
                     "coordination",
-                    List.of("protocol", "base", "server", "access", "store", "command", "cluster", "component")),
+                    List.of("protocol", "base", "server", "access", "store", "command", "cluster", "api", "component")),
             Map.entry(
                     "edge",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "registry",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "deploy",
                     List.of(
@@ -75,6 +98,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "node",
                             "run",
@@ -90,23 +114,54 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "node",
                             "pipeline")),
-            Map.entry("sso", List.of("base", "server", "access", "store", "command", "cluster", "component")),
-            Map.entry("run", List.of("base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry("sso", List.of("base", "server", "access", "store", "command", "cluster", "api", "component")),
+            Map.entry("run", List.of("base", "server", "access", "store", "command", "cluster", "api", "component")),
             Map.entry(
                     "autoscale",
-                    List.of("base", "server", "access", "store", "command", "cluster", "component", "run")),
+                    List.of("base", "server", "access", "store", "command", "cluster", "api", "component", "run")),
             Map.entry(
                     "messaging",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "postgres",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "zookeeper",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry("pipeline", List.of("base", "server")),
             Map.entry("analysis", List.of("base", "server", "pipeline")),
             Map.entry(
@@ -119,6 +174,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "spaces",
                             "pipeline",
@@ -135,6 +191,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "spaces",
                             "pipeline")),
@@ -150,6 +207,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "s3",
                             "spaces")),
@@ -166,10 +224,21 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component")),
             Map.entry(
                     "cache",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "spaces",
                     List.of(
@@ -183,6 +252,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component")),
             Map.entry(
                     "files",
@@ -198,6 +268,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component")),
             Map.entry(
                     "etcd",
@@ -211,6 +282,7 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "coordination")),
             Map.entry(
@@ -224,16 +296,28 @@ final class ArchitectureRules {
                             "store",
                             "command",
                             "cluster",
+                            "api",
                             "component",
                             "spaces")),
             Map.entry(
                     "node",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "api",
+                            "component")),
             Map.entry(
                     "main",
                     List.of(
                             "base",
                             "server",
+                            "api",
                             "component",
                             "node",
                             "cli",
@@ -267,6 +351,7 @@ final class ArchitectureRules {
                             "raft",
                             "store",
                             "command",
+                            "api",
                             "component",
                             "cluster",
                             "spaces",
@@ -478,7 +563,7 @@ final class ArchitectureRules {
     /** A type that is made from a text where it is needed could be misspelled, and its ids would then match nothing. */
     static final ArchRule RESOURCE_TYPES_ARE_DECLARED = noClasses()
             .that(resideInAPackage("meridian..")
-                    .and(not(named("meridian.cluster.ResourceId", "meridian.component.api.ResourceKind"))))
+                    .and(not(named("meridian.cluster.ResourceId", "meridian.api.ResourceKind"))))
             .should()
             .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
                     "creates a ResourceType that is no constant",
@@ -490,7 +575,7 @@ final class ArchitectureRules {
             .that(resideInAPackage("meridian..")
                     .and(not(named(
                             "meridian.cluster.Residencies",
-                            "meridian.component.api.ResidencyKeys",
+                            "meridian.api.ResidencyKeys",
                             "meridian.spaces.Restriction",
                             "meridian.files.BucketSource",
                             "meridian.files.meta.BodyPart"))))

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
+import meridian.api.StoreReplies;
 import meridian.base.Address;
 import meridian.command.ApiError;
 import meridian.server.AdminHandler;

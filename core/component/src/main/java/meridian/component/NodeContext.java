@@ -2,13 +2,13 @@ package meridian.component;
 
 import java.nio.file.Path;
 import meridian.access.AuditTrail;
+import meridian.api.Api;
 import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.Jobs;
 import meridian.cluster.Residencies;
 import meridian.cluster.SystemState;
-import meridian.component.api.Api;
 import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Formats;
 import meridian.base.Hashes;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResourceId;

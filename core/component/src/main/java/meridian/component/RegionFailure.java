@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.component.Impact.Loss;

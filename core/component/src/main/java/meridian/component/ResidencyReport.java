@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;

@@ -28,7 +28,7 @@ public interface Telemetry {
     /**
      * Records a warning for the application that has the resource, if one has.
      *
-     * @param resource its {@link meridian.component.api.ResourceKind#id id}
+     * @param resource its {@link meridian.api.ResourceKind#id id}
      */
     void warning(ResourceId resource, String service, String message, Map<String, String> attributes);
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.base.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,11 +3,11 @@ package meridian.node;
 import meridian.access.AuditTrail;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.api.ApiContext;
+import meridian.api.ClusterLocks;
+import meridian.api.StoreReplies;
 import meridian.cluster.Cluster;
 import meridian.component.NodeContext;
-import meridian.component.StoreReplies;
-import meridian.component.api.ApiContext;
-import meridian.component.api.ClusterLocks;
 
 /** Gives the administration API the parts of this node. */
 record NodeApiContext(NodeContext node, ClusterLocks locks) implements ApiContext {

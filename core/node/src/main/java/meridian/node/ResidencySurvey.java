@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import meridian.api.Declaration;
+import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.cluster.Residencies;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.cluster.Rpc;
 import meridian.component.ComponentStatus;
-import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.ResidencyReport;
 import meridian.component.RunningComponent;
-import meridian.component.api.Declaration;
 
 /** Serves the {@link ResidencyReport}, and warns while this node stores content that it must not. */
 final class ResidencySurvey implements RunningComponent {

@@ -1,6 +1,6 @@
 package meridian.spaces;
 
-import static meridian.component.api.Declaration.require;
+import static meridian.api.Declaration.require;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.paxos.Proposer;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
+import meridian.api.StoreReplies;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Poll;
@@ -17,7 +18,6 @@ import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
-import meridian.component.StoreReplies;
 import meridian.server.Tasks;
 import meridian.store.Reply;
 

@@ -3,9 +3,9 @@ package meridian.spaces;
 import java.util.HexFormat;
 import java.util.List;
 import meridian.base.Bytes;
+import meridian.base.Formats;
 import meridian.base.KeyRange;
 import meridian.cluster.VoterPlacement;
-import meridian.component.Formats;
 
 /**
  * The state of a space, as one node sees it.

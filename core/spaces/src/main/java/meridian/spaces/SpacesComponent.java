@@ -1,12 +1,12 @@
 package meridian.spaces;
 
 import java.util.List;
+import meridian.api.ResourceKind;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.component.api.ResourceKind;
 import meridian.server.config.Fields;
 import meridian.spaces.command.SpaceCommand;
 

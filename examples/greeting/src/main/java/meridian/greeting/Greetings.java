@@ -2,13 +2,13 @@ package meridian.greeting;
 
 import java.util.Collection;
 import java.util.Optional;
+import meridian.api.Change;
+import meridian.api.Declaration;
+import meridian.api.Request;
+import meridian.api.Resource;
+import meridian.api.ResourceKind;
 import meridian.base.Bytes;
 import meridian.cluster.SystemState;
-import meridian.component.api.Change;
-import meridian.component.api.Declaration;
-import meridian.component.api.Request;
-import meridian.component.api.Resource;
-import meridian.component.api.ResourceKind;
 import meridian.paxos.Content;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;

@@ -2,16 +2,16 @@ package meridian.autoscale;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.api.ResourceKind;
 import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
+import meridian.base.Formats;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.component.api.ResourceKind;
 import meridian.run.local.LocalRuntime;
 import meridian.server.config.Fields;
 

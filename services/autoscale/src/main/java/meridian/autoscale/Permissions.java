@@ -6,14 +6,14 @@ import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
+import meridian.api.Denials;
+import meridian.api.Request;
 import meridian.autoscale.policy.Signal;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.base.Bytes;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
-import meridian.component.api.Denials;
-import meridian.component.api.Request;
 
 /** What the owner of a target must be allowed to do: when applying it, and for as long as it is scaled. */
 final class Permissions {

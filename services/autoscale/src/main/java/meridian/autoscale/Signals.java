@@ -14,17 +14,17 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import meridian.api.Request;
 import meridian.autoscale.driver.Driver;
 import meridian.autoscale.policy.Reading;
 import meridian.autoscale.policy.Signal;
 import meridian.autoscale.spec.Target;
+import meridian.base.Formats;
 import meridian.base.Ticker;
 import meridian.cluster.Job;
 import meridian.component.CacheClient;
-import meridian.component.Formats;
 import meridian.component.Telemetry;
 import meridian.component.Topics;
-import meridian.component.api.Request;
 import meridian.server.Refusal;
 
 /** Reads the signals of a target. Those of other systems are polled by their own jobs, so that a slow one delays no decision. */

@@ -6,15 +6,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.api.Declaration;
+import meridian.api.EmbeddedFile;
+import meridian.api.EmbeddedKind;
 import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
-import meridian.component.api.Declaration;
-import meridian.component.api.EmbeddedFile;
-import meridian.component.api.EmbeddedKind;
 import meridian.paxos.Content;
 
 /** Autoscaling targets as resources of the administration API. */

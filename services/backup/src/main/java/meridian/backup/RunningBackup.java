@@ -5,13 +5,13 @@ import static meridian.server.Refusal.Code.REFUSED;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import meridian.api.Denials;
+import meridian.api.Endpoints;
+import meridian.base.Formats;
 import meridian.component.ComponentStatus;
-import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
-import meridian.component.api.Denials;
-import meridian.component.api.Endpoints;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.access.AuditEntry;
+import meridian.api.DataFlow;
 import meridian.base.Bytes;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.CacheMemory;
@@ -24,7 +25,6 @@ import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
-import meridian.component.api.DataFlow;
 
 /** Creates the parts of the shared cache and of the applications' caches. */
 record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {

@@ -3,6 +3,7 @@ package meridian.cache;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Cache;
@@ -10,7 +11,6 @@ import meridian.cache.engine.CacheStats;
 import meridian.cache.engine.Eviction;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.Problem;
 
 /** The details in the cache's status. */

@@ -21,12 +21,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
 import meridian.base.Bytes;
+import meridian.base.Formats;
 import meridian.cache.cli.RespClient;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.Session;
 import meridian.cache.engine.ClientOrigin;
 import meridian.component.CacheClient;
-import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** Sends commands through a session within the node, which routes and authorizes them as a client's. */

@@ -2,14 +2,14 @@ package meridian.deploy;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.api.Releases;
+import meridian.api.ResourceKind;
+import meridian.base.Formats;
 import meridian.command.CommandEntry;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.component.api.Releases;
-import meridian.component.api.ResourceKind;
 import meridian.deploy.command.AppCommands;
 import meridian.deploy.command.SecretCommands;
 import meridian.deploy.spec.ProgramsKind;

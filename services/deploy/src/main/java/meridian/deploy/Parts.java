@@ -1,11 +1,11 @@
 package meridian.deploy;
 
 import meridian.access.Permission.Action;
+import meridian.api.Denials;
+import meridian.api.Releases;
+import meridian.api.Request;
 import meridian.autoscale.ServiceTargets;
 import meridian.component.NodeContext;
-import meridian.component.api.Denials;
-import meridian.component.api.Releases;
-import meridian.component.api.Request;
 import meridian.deploy.build.BuildStore;
 import meridian.deploy.rollout.Instances;
 import meridian.deploy.rollout.Rollouts;

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AuditTrail;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.ObjectSource;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.acme.AcmeConfig;

@@ -4,6 +4,7 @@ import static meridian.server.Refusal.Code.REFUSED;
 
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.api.DataFlow;
 import meridian.base.Address;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
@@ -11,7 +12,6 @@ import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
-import meridian.component.api.DataFlow;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Input;
 import meridian.pipeline.Output;

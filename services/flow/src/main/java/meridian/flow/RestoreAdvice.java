@@ -3,7 +3,7 @@ package meridian.flow;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.pipeline.Input;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;

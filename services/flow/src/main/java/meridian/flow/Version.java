@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import meridian.access.Caller;
-import meridian.component.api.Request;
+import meridian.api.Request;
 import meridian.pipeline.Plan;
 
 /**

@@ -3,7 +3,7 @@ package meridian.kafka;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.Problem;
 import meridian.kafka.repair.Damage.State;
 import meridian.kafka.repair.Election.Obstacle;

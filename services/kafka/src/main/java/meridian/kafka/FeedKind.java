@@ -2,8 +2,8 @@ package meridian.kafka;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
-import meridian.component.api.Declaration;
-import meridian.component.api.ResourceKind;
+import meridian.api.Declaration;
+import meridian.api.ResourceKind;
 import meridian.paxos.Content;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;

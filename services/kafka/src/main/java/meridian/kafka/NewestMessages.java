@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Permission;
+import meridian.api.Request;
 import meridian.component.Topics;
-import meridian.component.api.Request;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@link TopicKind#MESSAGES}. */

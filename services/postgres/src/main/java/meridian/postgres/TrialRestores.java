@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.backup.Restore;
 import meridian.postgres.catalog.Backup;

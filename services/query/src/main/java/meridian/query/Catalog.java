@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
+import meridian.api.Quota;
 import meridian.base.Bytes;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
-import meridian.component.api.Quota;
 import meridian.server.Refusal;
 
 /**

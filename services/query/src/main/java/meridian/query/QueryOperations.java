@@ -11,12 +11,12 @@ import meridian.access.Permission.Action;
 import meridian.analysis.ModelCard;
 import meridian.analysis.Task;
 import meridian.analysis.TrainingOptions;
+import meridian.api.Endpoints;
+import meridian.api.Request;
 import meridian.base.Disk;
 import meridian.base.Spelling;
 import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
-import meridian.component.api.Endpoints;
-import meridian.component.api.Request;
 import meridian.pipeline.ModelName;
 import meridian.server.Refusal;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.analysis.QueryWorkerApi;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.NodeContext;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import meridian.component.api.Declaration;
+import meridian.api.Declaration;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
+import meridian.api.StoreReplies;
 import meridian.component.NodeContext;
-import meridian.component.StoreReplies;
 import meridian.server.Refusal;
 
 /** Changes the users and the tokens that come from identity providers. They are ordinary ones, so every protocol accepts and revokes them. */

@@ -3,8 +3,8 @@ package meridian.sso;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.Optional;
 import java.util.Set;
-import meridian.component.api.Declaration;
-import meridian.component.api.ResourceKind;
+import meridian.api.Declaration;
+import meridian.api.ResourceKind;
 import meridian.paxos.Content;
 import meridian.server.config.Fields;
 

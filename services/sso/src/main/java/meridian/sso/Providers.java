@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import meridian.access.Authorizer;
+import meridian.api.Change;
+import meridian.api.Denials;
+import meridian.api.Quota;
+import meridian.api.Request;
+import meridian.api.Resource;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
-import meridian.component.api.Change;
-import meridian.component.api.Denials;
-import meridian.component.api.Quota;
-import meridian.component.api.Request;
-import meridian.component.api.Resource;
 import meridian.server.Refusal;
 
 /** Stores the providers' settings, and keeps a {@link Provider} for each on this node. */

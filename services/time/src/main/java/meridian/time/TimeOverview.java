@@ -3,9 +3,9 @@ package meridian.time;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.Problem;
 
 /** Clock findings for {@code doctor} and the console, from the documents of {@link TimeDetails}. */

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.Formats;
 import meridian.base.Poll;
 import meridian.base.SplitMix;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
-import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** ZooKeeper in backups: one snapshot in ZooKeeper's own format. */

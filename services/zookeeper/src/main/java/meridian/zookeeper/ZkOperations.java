@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.access.Caller;
+import meridian.api.Endpoints;
+import meridian.api.Request;
 import meridian.base.NodeId;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
-import meridian.component.api.Endpoints;
-import meridian.component.api.Request;
 
 /** The handlers of {@link ZkApi}. The server checks the permissions on paths. */
 record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensembles) {

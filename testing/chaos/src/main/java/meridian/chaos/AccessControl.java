@@ -3,10 +3,10 @@ package meridian.chaos;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.api.TokenApi;
 import meridian.chaos.base.Folders;
 import meridian.chaos.host.Command;
 import meridian.chaos.load.Endpoint;
-import meridian.component.api.TokenApi;
 
 /** Turns access control on in a running cluster. The harness then acts as root: see {@link Endpoint#rootToken}. */
 final class AccessControl {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import meridian.api.TokenApi;
 import meridian.base.Address;
 import meridian.chaos.attack.Attack;
 import meridian.chaos.attack.Attacker;
@@ -23,7 +24,6 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.base.Threads;
 import meridian.chaos.load.StoreClient;
 import meridian.command.ApiClient;
-import meridian.component.api.TokenApi;
 import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 

@@ -1,6 +1,8 @@
 package meridian.cli.application;
 
 import java.nio.file.Path;
+import meridian.api.LocalFiles;
+import meridian.api.ResourceKind;
 import meridian.cli.ConfigProblems;
 import meridian.cli.local.Installation;
 import meridian.command.ApiCall;
@@ -13,8 +15,6 @@ import meridian.command.RemoteCommand;
 import meridian.command.Text;
 import meridian.command.Waiting;
 import meridian.component.Component;
-import meridian.component.api.LocalFiles;
-import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi;
 import meridian.node.application.RunFollower;
 import meridian.server.config.InvalidConfigException;

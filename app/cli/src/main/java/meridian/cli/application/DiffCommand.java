@@ -2,12 +2,12 @@ package meridian.cli.application;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.api.LocalFiles;
 import meridian.command.ClusterConnection;
 import meridian.command.InputFile;
 import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
-import meridian.component.api.LocalFiles;
 import meridian.node.application.ApplicationApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.Problem;
 import meridian.server.Json;
 

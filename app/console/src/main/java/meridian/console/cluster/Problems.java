@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.base.Timestamp;
 import meridian.component.ConsolePage;
-import meridian.component.Formats;
 import meridian.component.Problem;
 import meridian.store.log.FeatureLevel;
 

@@ -19,13 +19,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import meridian.access.AuditLog;
+import meridian.api.AuditApi;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
-import meridian.component.api.AuditApi;
 import meridian.server.Json;
 import meridian.server.Refusal;
 

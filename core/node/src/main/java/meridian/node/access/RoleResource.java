@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.access.AccessChange;
 import meridian.access.Authorizer;
-import meridian.component.api.Change;
-import meridian.component.api.Declaration;
-import meridian.component.api.Denials;
-import meridian.component.api.Request;
-import meridian.component.api.Resource;
-import meridian.component.api.ResourceKind;
+import meridian.api.Change;
+import meridian.api.Declaration;
+import meridian.api.Denials;
+import meridian.api.Request;
+import meridian.api.Resource;
+import meridian.api.ResourceKind;
 
 /** Serves {@link RoleKind}. Users see their own roles, and only root sees and changes all. */
 record RoleResource(AccessApi access) implements Resource<RoleKind.Spec, ResourceKind.NoStatus> {

@@ -9,10 +9,10 @@ import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.Authorizer;
 import meridian.access.ExternalId;
-import meridian.component.api.Change;
-import meridian.component.api.Denials;
-import meridian.component.api.Request;
-import meridian.component.api.Resource;
+import meridian.api.Change;
+import meridian.api.Denials;
+import meridian.api.Request;
+import meridian.api.Resource;
 import meridian.server.Refusal;
 
 /** Serves {@link UserKind}. Users see themselves, and only root sees and changes all. */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.api.ResourceKind.Port;
 import meridian.base.Address;
-import meridian.component.api.ResourceKind.Port;
 import meridian.node.application.PortCheck.Socket;
 
 /** Finds the ports of an application file or a request that collide with each other or with the cluster's. */

@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.api.DataFlow;
+import meridian.api.Declaration;
+import meridian.api.Denials;
+import meridian.api.Request;
+import meridian.api.ResidencyKeys;
+import meridian.api.ResourceGrant;
+import meridian.api.ResourceHandler;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.component.NodeContext;
-import meridian.component.ResourceGrant;
-import meridian.component.api.DataFlow;
-import meridian.component.api.Declaration;
-import meridian.component.api.Denials;
-import meridian.component.api.Request;
-import meridian.component.api.ResidencyKeys;
-import meridian.component.api.ResourceHandler;
 import meridian.server.config.Tree;
 
 /** Checks the residencies of an application file against each other and against the cluster, and stores that of the application. */

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import meridian.component.Formats;
+import meridian.base.Formats;
 
 /** Compares two groups of keys, and prints each value that differs with its path. */
 final class ValueDiff {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import meridian.component.api.AuditApi;
+import meridian.api.AuditApi;
 import meridian.server.Json;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedDisk;

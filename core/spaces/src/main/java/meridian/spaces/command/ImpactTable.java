@@ -3,9 +3,9 @@ package meridian.spaces.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import meridian.base.Formats;
 import meridian.command.Screen;
 import meridian.command.Text;
-import meridian.component.Formats;
 import meridian.component.Impact;
 import meridian.component.ImpactReport;
 

@@ -3,8 +3,8 @@ package meridian.spaces.command;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.command.Screen;
-import meridian.component.Formats;
 import meridian.spaces.GroupStatus;
 import meridian.spaces.SpaceStatus;
 

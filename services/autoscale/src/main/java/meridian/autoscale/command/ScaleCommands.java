@@ -1,8 +1,11 @@
 package meridian.autoscale.command;
 
+import meridian.api.PlacementOptions;
+import meridian.api.ResourceCommands;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.TargetKind;
 import meridian.autoscale.spec.Target;
+import meridian.base.Formats;
 import meridian.command.ApiCommand;
 import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
@@ -10,9 +13,6 @@ import meridian.command.CommandEntry;
 import meridian.command.InputFile;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
-import meridian.component.Formats;
-import meridian.component.api.PlacementOptions;
-import meridian.component.api.ResourceCommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Formats;
 import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Slot;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.component.BackupSource;
-import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** The cache in a backup: one item with a version, and then a record for each key in order. Each shard is as of one moment. */

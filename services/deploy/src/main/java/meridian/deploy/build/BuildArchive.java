@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import meridian.api.Declaration;
 import meridian.base.Bytes;
-import meridian.component.api.Declaration;
 
 /**
  * The format of a build. It has no times, no owners and no compression, so the same files have the same hash on every machine.

@@ -15,15 +15,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import meridian.api.LocalFiles;
 import meridian.base.Bytes;
+import meridian.base.Formats;
 import meridian.base.Hashes;
 import meridian.base.Poll;
 import meridian.command.ApiCall;
 import meridian.command.ApiFailure;
 import meridian.command.Failure;
 import meridian.command.Text;
-import meridian.component.Formats;
-import meridian.component.api.LocalFiles;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 

@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.Formats;
 import meridian.command.Screen;
 import meridian.command.Text;
-import meridian.component.Formats;
 import meridian.deploy.DeployApi;
 
 /** Prints applications, releases and runs for people. */

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.GatewayLoad.Responses;
 
 /** Compares the responses of a service's new instances with those of its old ones, as the gateways count them. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.driver.Condition;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.GatewayLoad;
 import meridian.deploy.spec.Service;
 import meridian.deploy.state.Release;

@@ -3,7 +3,7 @@ package meridian.deploy.run;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.deploy.spec.Job;
 import meridian.deploy.spec.Timetable;
 import meridian.deploy.state.Run;

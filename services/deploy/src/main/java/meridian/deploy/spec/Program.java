@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import meridian.component.api.Declaration;
+import meridian.api.Declaration;
 import meridian.node.application.ApplicationFile;
 import meridian.run.Origin;
 import meridian.run.ProcessSpec;

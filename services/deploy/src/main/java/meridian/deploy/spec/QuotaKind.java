@@ -1,10 +1,10 @@
 package meridian.deploy.spec;
 
 import java.util.Optional;
-import meridian.component.api.Declaration;
-import meridian.component.api.Releases;
-import meridian.component.api.ResourceKind;
-import meridian.component.api.ResourceKind.NoStatus;
+import meridian.api.Declaration;
+import meridian.api.Releases;
+import meridian.api.ResourceKind;
+import meridian.api.ResourceKind.NoStatus;
 import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
 import meridian.run.ApplicationQuota;

@@ -7,8 +7,8 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.api.Declaration;
 import meridian.autoscale.policy.Schedule;
-import meridian.component.api.Declaration;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 

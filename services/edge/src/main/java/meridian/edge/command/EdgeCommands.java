@@ -2,9 +2,9 @@ package meridian.edge.command;
 
 import java.util.List;
 import java.util.Objects;
+import meridian.api.ResourceCommands;
 import meridian.command.CommandEntry;
 import meridian.command.Text;
-import meridian.component.api.ResourceCommands;
 import meridian.edge.RoutesKind;
 import meridian.server.config.YamlText;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import meridian.base.Formats;
 import meridian.command.Durations;
-import meridian.component.Formats;
 import meridian.edge.telemetry.CacheCounters;
 import meridian.server.Json;
 

@@ -2,8 +2,8 @@ package meridian.etcd.http;
 
 import java.util.Optional;
 import meridian.access.AuditTrail;
+import meridian.api.Api;
 import meridian.component.HealthCheck;
-import meridian.component.api.Api;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.LargeRequests;
 import meridian.etcd.RequestObserver;

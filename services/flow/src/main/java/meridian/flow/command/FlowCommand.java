@@ -2,13 +2,13 @@ package meridian.flow.command;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import meridian.api.ResourceClient;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.command.Waiting;
-import meridian.component.api.ResourceClient;
 import meridian.flow.FlowApi;
 import meridian.flow.PipelineKind;
 import picocli.CommandLine.Mixin;

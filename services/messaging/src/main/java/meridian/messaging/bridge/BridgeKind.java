@@ -1,8 +1,8 @@
 package meridian.messaging.bridge;
 
 import java.util.Optional;
-import meridian.component.api.Declaration;
-import meridian.component.api.ResourceKind;
+import meridian.api.Declaration;
+import meridian.api.ResourceKind;
 import meridian.messaging.protocol.Rights;
 import meridian.messaging.route.Subject;
 import meridian.paxos.Content;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.access.Caller;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;

@@ -3,9 +3,9 @@ package meridian.query.command;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import meridian.api.ResourceCommands;
 import meridian.command.CommandEntry;
 import meridian.command.Text;
-import meridian.component.api.ResourceCommands;
 import meridian.query.CatalogKinds;
 import meridian.server.config.Kind;
 

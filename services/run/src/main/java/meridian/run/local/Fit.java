@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.run.ApplicationQuota;
 import meridian.run.ProcessRuntime.Minimum;
 import meridian.run.ProcessTemplate;

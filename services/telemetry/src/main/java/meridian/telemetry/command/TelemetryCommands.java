@@ -2,14 +2,14 @@ package meridian.telemetry.command;
 
 import java.util.List;
 import java.util.Objects;
+import meridian.api.ResourceCommands;
 import meridian.base.Amount;
+import meridian.base.Formats;
 import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Output;
 import meridian.command.RemoteCommand;
-import meridian.component.Formats;
-import meridian.component.api.ResourceCommands;
 import meridian.server.config.Kind;
 import meridian.telemetry.TelemetryApi;
 import meridian.telemetry.api.Results;

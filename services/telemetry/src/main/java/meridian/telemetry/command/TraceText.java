@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import meridian.base.Formats;
 import meridian.command.Screen;
-import meridian.component.Formats;
 import meridian.telemetry.api.Results;
 
 /** Formats traces, times and numbers for a terminal. */

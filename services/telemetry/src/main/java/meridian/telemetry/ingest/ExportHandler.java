@@ -19,7 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import meridian.component.Formats;
+import meridian.base.Formats;
 import meridian.server.AdminRequest;
 import meridian.server.Listener;
 import meridian.server.Refusal;

@@ -1,9 +1,9 @@
 package meridian.telemetry.spec;
 
 import java.util.Map;
-import meridian.component.api.Declaration;
-import meridian.component.api.Releases;
-import meridian.component.api.ResourceKind;
+import meridian.api.Declaration;
+import meridian.api.Releases;
+import meridian.api.ResourceKind;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,0 @@
-/** The administration API: what components declare for it, and the endpoints, commands and OpenAPI document that are derived from that. */
-@NullMarked
-package meridian.component.api;
-
-import org.jspecify.annotations.NullMarked;
