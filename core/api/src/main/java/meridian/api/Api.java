@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -279,12 +278,8 @@ public final class Api {
 
     /** Converts the exception of a handler. */
     public static ApiError errorOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        if (cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)) {
-            return errorOf(cause);
-        }
         String message = Tasks.messageOf(failure);
-        return switch (failure) {
+        return switch (Tasks.unwrap(failure)) {
             case Refusal refusal -> ApiError.of(refusal);
             case NotPermitted denied -> ApiError.of(StoreReplies.refusal(denied.error()));
             case InvalidConfigException invalid -> new ApiError(Refusal.Code.INVALID, message, invalid.problems());

@@ -15,6 +15,7 @@ import meridian.base.NodeId;
 import meridian.net.Service;
 import meridian.net.Transport;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 
 /** A typed call between nodes. Nodes have authenticated each other, so a handler checks no permissions. */
@@ -45,7 +46,7 @@ public final class Rpc<Q, R> {
         }
     }
 
-    /** Runs on a virtual thread and may block. The caller receives the message of any exception. */
+    /** Runs on a virtual thread and may block. The caller receives a {@link Refusal} with its code, and the message of any other exception. */
     @FunctionalInterface
     public interface Handler<Q, R> {
         R handle(Q request);

@@ -1,8 +1,10 @@
 package meridian.net;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.NodeId;
 import meridian.net.TransportException.Delivery;
+import meridian.server.Refusal;
 
 /** A pending call: one request that waits for its reply. */
 final class Call {
@@ -69,9 +71,12 @@ final class Call {
         future.completeExceptionally(failure(delivery, peer, service, reason));
     }
 
+    /** A refusal keeps its code and its message, as if its handler had run on this node. Its cause names the peer. */
     void fail(Failure response) {
-        future.completeExceptionally(new TransportException(
-                response.delivery(), describe(peer, service, response.text()), response.unserved()));
+        TransportException failure = new TransportException(
+                response.delivery(), describe(peer, service, response.text()), response.unserved());
+        Optional<Refusal.Code> code = Refusal.Code.named(response.code());
+        future.completeExceptionally(code.isPresent() ? new Refusal(code.get(), response.text(), failure) : failure);
     }
 
     static TransportException failure(Delivery delivery, NodeId peer, Service service, String reason) {

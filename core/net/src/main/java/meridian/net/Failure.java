@@ -3,9 +3,15 @@ package meridian.net;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.net.TransportException.Delivery;
+import meridian.server.Refusal;
 
-/** The peer's error response to a request. See {@link TransportException} for the meaning of its fields. */
-record Failure(Delivery delivery, String text, boolean unserved) {
+/**
+ * The peer's error response to a request. See {@link TransportException} for the meaning of its fields.
+ *
+ * @param code the name of the {@link Refusal.Code} if the handler has refused, and otherwise empty. It comes last, because version 1.0
+ *     does not send it, and ignores what follows the other fields.
+ */
+record Failure(Delivery delivery, String text, boolean unserved, String code) {
     /** Limit on the length of a handler's error message on the wire. */
     private static final int TEXT_LENGTH_MAX = 4_096;
 
@@ -14,7 +20,12 @@ record Failure(Delivery delivery, String text, boolean unserved) {
     }
 
     Failure(Delivery delivery, String text) {
-        this(delivery, text, false);
+        this(delivery, text, false, "");
+    }
+
+    static Failure ofHandler(Throwable failure) {
+        String code = Refusal.in(failure).map(refusal -> refusal.code().name()).orElse("");
+        return new Failure(Delivery.FAILED, Failures.describe(failure), false, code);
     }
 
     byte[] encode() {
@@ -22,12 +33,13 @@ record Failure(Delivery delivery, String text, boolean unserved) {
                 .u8(number(delivery))
                 .text(text)
                 .bool(unserved)
+                .text(code)
                 .toArray();
     }
 
     static Failure decode(byte[] payload) {
         ByteReader reader = new ByteReader(payload);
-        return new Failure(delivery(reader.u8()), reader.text(), reader.bool());
+        return new Failure(delivery(reader.u8()), reader.text(), reader.bool(), reader.hasMore() ? reader.text() : "");
     }
 
     private static int number(Delivery delivery) {

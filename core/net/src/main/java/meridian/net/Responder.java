@@ -25,7 +25,7 @@ final class Responder {
         Optional<Transport.Handler> handler = services.find(request.service());
         if (handler.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    request.failure(new Failure(Delivery.NONE, "the peer does not serve this (yet)", true)));
+                    request.failure(new Failure(Delivery.NONE, "the peer does not serve this (yet)", true, "")));
         }
         int count = handling.incrementAndGet();
         if (count > limits.requestsInFlightMax()) {
@@ -49,7 +49,7 @@ final class Responder {
 
     private Message reply(Message request, byte @Nullable [] reply, @Nullable Throwable failure) {
         if (failure != null) {
-            return request.failure(new Failure(Delivery.FAILED, Failures.describe(failure)));
+            return request.failure(Failure.ofHandler(failure));
         }
         if (reply == null) {
             return request.failure(new Failure(Delivery.FAILED, "the peer's handler replied with null"));

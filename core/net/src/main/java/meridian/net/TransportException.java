@@ -8,7 +8,7 @@ public final class TransportException extends RuntimeException {
         NONE,
         /** The peer may have handled it, or may still. */
         UNKNOWN,
-        /** The peer handled it and its handler failed with this exception's message. */
+        /** The peer handled it and its handler failed with this exception's message. A handler's refusal reaches the caller as one. */
         FAILED
     }
 

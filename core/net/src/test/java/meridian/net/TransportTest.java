@@ -10,7 +10,9 @@ import static meridian.net.Nodes.failure;
 import static meridian.net.Nodes.introduce;
 import static meridian.net.Nodes.link;
 import static meridian.net.Nodes.reply;
+import static meridian.server.Refusal.Code.BUSY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,6 +24,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import meridian.base.NodeId;
 import meridian.net.TransportException.Delivery;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -144,6 +148,25 @@ class TransportTest {
         assertThat(failed.delivery()).isEqualTo(Delivery.FAILED);
         assertThat(failed).hasMessageContaining("no room");
         assertThat(failure(a.call(b.self(), BULK, bytes(), LONG))).hasMessageContaining("no door");
+    }
+
+    @Test
+    void a_refusal_reaches_the_caller_with_its_code() {
+        NettyTransport a = nodes.start("a");
+        NettyTransport b = nodes.start("b");
+        introduce(a, b);
+        b.serve(
+                URGENT,
+                (_, _) -> Tasks.supply(() -> {
+                    throw new Refusal(BUSY, "Too many.");
+                }));
+        assertThatThrownBy(a.call(b.self(), URGENT, bytes(), LONG)::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        Refusal.class, refusal -> assertThat(refusal.code()).isEqualTo(BUSY))
+                .hasMessage("Too many.")
+                .cause()
+                .hasMessageContaining("at b");
     }
 
     @Test

@@ -52,7 +52,7 @@ public final class PipeRpc {
     /** A method whose request or response is {@code Boolean} ignores that value. */
     public record Method<Q, R>(String name, Class<Q> request, Class<R> response) {}
 
-    /** Runs on a thread of its own, and may block. */
+    /** Runs on a thread of its own, and may block. The caller receives a {@link Refusal} with its code, and any other failure as an {@link IOException}. */
     public interface Handler<Q, R> {
         R handle(Q request) throws InterruptedException, ExecutionException;
     }
@@ -178,7 +178,10 @@ public final class PipeRpc {
             call.completeExceptionally(new InvalidConfigException(
                     List.of(Json.MAPPER.convertValue(response.path("problems"), Problem[].class))));
         } else if (response.has("error")) {
-            call.completeExceptionally(new IOException(response.path("error").asText()));
+            String message = response.path("error").asText();
+            Optional<Refusal.Code> code =
+                    Refusal.Code.named(response.path("code").asText());
+            call.completeExceptionally(code.isPresent() ? new Refusal(code.get(), message) : new IOException(message));
         } else {
             call.complete(response.path("result"));
         }
@@ -193,10 +196,13 @@ public final class PipeRpc {
                     : response.putPOJO("result", handler.handle(message.path("request")));
         } catch (InterruptedException | ExecutionException | RuntimeException | Error e) {
             Tasks.report(e);
-            if (!(e instanceof Refusal) && e.getCause() instanceof InvalidConfigException invalid) {
-                return response.putPOJO("problems", invalid.problems());
-            }
-            return response.put("error", String.valueOf(e.getMessage()));
+            return switch (Tasks.unwrap(e)) {
+                case InvalidConfigException invalid -> response.putPOJO("problems", invalid.problems());
+                case Refusal refusal ->
+                    response.put("error", refusal.getMessage())
+                            .put("code", refusal.code().name());
+                default -> response.put("error", String.valueOf(e.getMessage()));
+            };
         }
     }
 

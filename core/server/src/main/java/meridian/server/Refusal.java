@@ -3,6 +3,7 @@ package meridian.server;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Refusal extends RuntimeException {
     private final Code code;
 
-    /** The reason, for programs. The administration API responds with its HTTP status. */
+    /** The reason, for programs. The administration API responds with its HTTP status. Its name is sent to other nodes. */
     public enum Code {
         /** The request is wrong, whatever the state of the cluster is. */
         INVALID(400),
@@ -43,6 +44,11 @@ public final class Refusal extends RuntimeException {
 
         public int status() {
             return status;
+        }
+
+        /** Returns nothing for an unknown name, as a newer node or a hostile process may send. */
+        public static Optional<Code> named(String name) {
+            return Stream.of(values()).filter(each -> each.name().equals(name)).findFirst();
         }
 
         /** Returns the code for the error response of another HTTP API. */
@@ -73,6 +79,16 @@ public final class Refusal extends RuntimeException {
         return new Refusal(
                 Code.NOT_FOUND,
                 Character.toUpperCase(noun.charAt(0)) + noun.substring(1) + " \"" + name + "\" does not exist.");
+    }
+
+    /** Returns the refusal that has failed a future, if it was one. */
+    public static Optional<Refusal> in(Throwable failure) {
+        return Tasks.unwrap(failure) instanceof Refusal refusal ? Optional.of(refusal) : Optional.empty();
+    }
+
+    /** Gives a failure another message. If it is a refusal, it keeps its code. */
+    public static Refusal wrapping(Throwable failure, Code otherwise, String message) {
+        return new Refusal(in(failure).map(Refusal::code).orElse(otherwise), message, failure);
     }
 
     public Code code() {

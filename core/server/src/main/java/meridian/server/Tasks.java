@@ -227,17 +227,21 @@ public final class Tasks {
                         && EXPECTED.stream().noneMatch(type -> type.isInstance(error)));
     }
 
-    /** Returns the message of a failure without the wrapping that futures add. A timeout and some other exceptions have none of their own. */
-    public static String messageOf(Throwable failure) {
+    /** Returns a failure without the wrapping that futures add. */
+    public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
-        if (cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)) {
-            return messageOf(cause);
-        }
+        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return isWrapper && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Returns the message of a failure without that wrapping. A timeout and some other exceptions have none of their own. */
+    public static String messageOf(Throwable failure) {
+        Throwable cause = unwrap(failure);
         return Objects.requireNonNullElse(
-                failure.getMessage(),
-                failure instanceof TimeoutException
+                cause.getMessage(),
+                cause instanceof TimeoutException
                         ? "it timed out"
-                        : failure.getClass().getSimpleName());
+                        : cause.getClass().getSimpleName());
     }
 
     /** Returns the number of exceptions in this process that indicate a bug. */

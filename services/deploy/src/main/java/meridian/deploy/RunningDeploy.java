@@ -1,6 +1,7 @@
 package meridian.deploy;
 
 import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -287,8 +288,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                     ? config.directory()
                     : cache.fetch(build.get()).get();
         } catch (ExecutionException e) {
-            Refusal.Code code = e.getCause() instanceof Refusal refusal ? refusal.code() : Refusal.Code.UNAVAILABLE;
-            throw new Refusal(code, "failed to fetch its build: " + Tasks.messageOf(e), e);
+            throw Refusal.wrapping(e, UNAVAILABLE, "failed to fetch its build: " + Tasks.messageOf(e));
         }
     }
 

@@ -55,7 +55,7 @@ final class TaskEndpoint implements HttpServer.Handler {
         return Tasks.supply(() -> call(holder.get(), request))
                 .whenComplete((_, _) -> pendingBytes.release(cost))
                 .exceptionally(e -> AdminResponse.text(
-                        e.getCause() instanceof Refusal refusal
+                        Tasks.unwrap(e) instanceof Refusal refusal
                                         && !refusal.code().isTemporary()
                                 ? AdminResponse.CONFLICT
                                 : AdminResponse.UNAVAILABLE,

@@ -328,10 +328,10 @@ final class LocalTopics implements Topics, AutoCloseable {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 throw new Refusal(NOT_FOUND, "A request to Kafka failed: the topic does not exist.", e);
             }
-            throw new Refusal(
-                    e.getCause() instanceof RetriableException ? Refusal.Code.UNKNOWN_OUTCOME : Refusal.Code.REFUSED,
-                    "A request to Kafka failed: " + Tasks.messageOf(e),
-                    e);
+            throw Refusal.wrapping(
+                    e,
+                    e.getCause() instanceof RetriableException ? UNKNOWN_OUTCOME : REFUSED,
+                    "A request to Kafka failed: " + Tasks.messageOf(e));
         }
     }
 

@@ -1,16 +1,17 @@
 package meridian.zookeeper;
 
 import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import meridian.access.Caller;
 import meridian.base.Address;
@@ -22,6 +23,7 @@ import meridian.server.HandshakeSigner;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import meridian.server.TlsPaths;
 import meridian.server.sandbox.Sandbox;
 import meridian.zookeeper.process.ServerMain;
@@ -147,11 +149,10 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
                             Duration.ofMinutes(1))
                     .get();
         } catch (ExecutionException e) {
-            throw new Refusal(
-                    REFUSED,
-                    Objects.requireNonNullElse(
-                            Objects.requireNonNull(e.getCause()).getMessage(), "ZooKeeper did not respond."),
-                    e);
+            if (e.getCause() instanceof TimeoutException) {
+                throw new Refusal(UNKNOWN_OUTCOME, "ZooKeeper did not respond.", e);
+            }
+            throw Refusal.wrapping(e, REFUSED, Tasks.messageOf(e));
         }
     }
 

@@ -1,5 +1,7 @@
 package meridian.worker;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -7,6 +9,8 @@ import java.util.concurrent.FutureTask;
 import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
 import meridian.worker.connect.Sampler;
@@ -66,9 +70,11 @@ public final class WorkerMain {
             try {
                 return task.get();
             } catch (ExecutionException e) {
-                throw new ExecutionException(
-                        PipelineException.describe(e),
-                        PipelineException.causes(e).getLast());
+                if (PipelineException.causes(e).getLast() instanceof InvalidConfigException invalid) {
+                    throw invalid;
+                }
+                // Flink and its connectors reject a pipeline with exceptions of all types.
+                throw new Refusal(REFUSED, PipelineException.describe(e), e);
             }
         });
     }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import meridian.analysis.QueryWorkerApi;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** What the sessions of one task share: the node, the folders and the progress. */
 final class TaskContext {
@@ -34,8 +35,7 @@ final class TaskContext {
         try {
             return node.call(method, request).join();
         } catch (CompletionException e) {
-            throw new Refusal(
-                    REFUSED, String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()), e);
+            throw Refusal.wrapping(e, REFUSED, Tasks.messageOf(e));
         }
     }
 

@@ -59,7 +59,8 @@ public final class Scans {
             }
             return Json.MAPPER.convertValue(result, method.response());
         } catch (CompletionException e) {
-            throw new Refusal(UNAVAILABLE, "The search failed in the application's regions: " + Tasks.messageOf(e), e);
+            throw Refusal.wrapping(
+                    e, UNAVAILABLE, "The search failed in the application's regions: " + Tasks.messageOf(e));
         }
     }
 

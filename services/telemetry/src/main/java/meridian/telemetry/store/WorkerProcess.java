@@ -131,7 +131,7 @@ public final class WorkerProcess implements AutoCloseable {
             }
             return response.join();
         } catch (ExecutionException e) {
-            throw new Refusal(REFUSED, Tasks.messageOf(e), e);
+            throw Refusal.wrapping(e, REFUSED, Tasks.messageOf(e));
         } catch (TimeoutException e) {
             current.stop(new Refusal(UNAVAILABLE, "The telemetry worker did not respond, and was stopped."));
             throw new Refusal(REFUSED, Tasks.messageOf(current.ended().join()), e);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import meridian.pipeline.WorkerApi;
+import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,9 @@ public final class PipelineException extends RuntimeException {
         List<Throwable> causes = causes(error);
         String message = Stream.concat(
                         causes.stream()
-                                .filter(cause -> cause instanceof PipelineException || cause instanceof SQLException),
+                                .filter(cause -> cause instanceof PipelineException
+                                        || cause instanceof Refusal
+                                        || cause instanceof SQLException),
                         causes.reversed().stream())
                 .map(cause ->
                         cause instanceof Error && cause.getMessage() == null ? cause.toString() : cause.getMessage())

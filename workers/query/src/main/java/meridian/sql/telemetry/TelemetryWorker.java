@@ -74,12 +74,12 @@ public final class TelemetryWorker {
                 return Tasks.supply(() -> work.apply(databases.get(), request), executor)
                         .get();
             } catch (ExecutionException e) {
-                throw new Refusal(
+                throw Refusal.wrapping(
+                        e,
                         REFUSED,
                         e.getCause() instanceof SqlError error && error.isOutOfMemory()
                                 ? "It needs more than telemetry.worker-memory."
-                                : Tasks.messageOf(e),
-                        e);
+                                : Tasks.messageOf(e));
             }
         });
     }
