@@ -386,6 +386,24 @@ class ApiTest {
     }
 
     @Test
+    void a_restore_to_a_time_in_words_is_invalid() {
+        Response response =
+                send(root, "POST databases/shop/restore", "{'time': 'yesterday', 'copy': {'name': 'copy'}}");
+
+        assertThat(response.status).isEqualTo(400);
+        assertThat(response.body.at("/problems/0/path").asText()).isEqualTo("time");
+    }
+
+    @Test
+    void a_token_with_a_line_break_is_explained_but_not_shown() {
+        Terminal terminal = new Terminal(Components.ALL);
+        terminal.set(PasswordSource.TOKEN, root + "\nmore");
+
+        assertThat(terminal.execute(cluster.home(), "space", "list")).isOne();
+        assertThat(terminal.err()).contains(PasswordSource.TOKEN).doesNotContain("Unexpected", root);
+    }
+
+    @Test
     void the_output_of_show_can_be_set_again() {
         String shown = commands.done("space show hush-space -o yaml --user root");
         Terminal terminal = new Terminal(Components.ALL);

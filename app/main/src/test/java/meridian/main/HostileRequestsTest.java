@@ -2,6 +2,7 @@ package meridian.main;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static meridian.main.HostileValues.NAME;
+import static meridian.server.Refusal.Code.INTERNAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * Sends {@link HostileValues} to every operation in the node's OpenAPI document, so a new operation needs no line here.
  * One request may allocate in proportion to its size. Sixty at once may keep no more than one user's share of the heap.
+ * None may end with an internal error.
  */
 @Tag("node")
 @Tag("long")
@@ -141,6 +143,31 @@ class HostileRequestsTest {
         assertThat(succeeded).hasSizeGreaterThan(80);
     }
 
+    @Test
+    void no_wrong_value_is_taken_for_a_bug() {
+        for (Operation operation : operations()) {
+            if (operation.path.equals("applications/apply")) {
+                continue;
+            }
+            JsonNode schema = schemaOf(operation);
+            HostileValues values = new HostileValues(document, samples, HostileValues.MISTAKES);
+            Call ordinary = call(operation, "an ordinary request", values.ordinary(schema), "");
+            String query = operation.method.equals("PUT") ? "dry-run" : "";
+            List<Call> calls = new ArrayList<>(List.of(ordinary));
+            values.hostile(schema)
+                    .forEach(value -> calls.add(call(operation, value.description(), value.json(), query)));
+            calls.add(call(
+                    new Operation(
+                            operation.method, operation.path.replace(ApiCall.NAME, "../A b\n"), operation.definition),
+                    "a wrong name",
+                    values.ordinary(schema),
+                    query));
+            calls.forEach(call -> send(call, ROOT).join());
+        }
+
+        assertThat(findings).isEmpty();
+    }
+
     /** Leaves out the sections that have a {@code PUT} of their own, which is attacked instead. */
     private static JsonNode applicationSchema() {
         ObjectNode schema = ApplicationFile.schema(Components.ALL);
@@ -210,7 +237,7 @@ class HostileRequestsTest {
         if (schema.path("properties").has("hash")) {
             samples.put("hash", upload());
         }
-        HostileValues values = new HostileValues(document, samples);
+        HostileValues values = new HostileValues(document, samples, HostileValues.COSTLY);
         JsonNode fileSchema = FILES.get(operation.definition.at("/tags/0").asText());
         ObjectNode ordinary = (ObjectNode) values.ordinary(schema);
         List<HostileValues.Value> hostile = new ArrayList<>(values.hostile(schema));
@@ -303,6 +330,8 @@ class HostileRequestsTest {
             synchronized (succeeded) {
                 if (response.status() == AdminResponse.OK) {
                     succeeded.add(call.operation.toString());
+                } else if (response.status() == INTERNAL.status()) {
+                    report(call, response.body().toUtf8());
                 }
             }
         });
@@ -353,8 +382,8 @@ class HostileRequestsTest {
         return usedHeap();
     }
 
-    private void report(Call call, String cost) {
-        String finding = call.operation + " with " + call.description + ": " + cost;
+    private void report(Call call, String problem) {
+        String finding = call.operation + " with " + call.description + ": " + problem;
         System.out.println(finding);
         findings.add(finding);
     }

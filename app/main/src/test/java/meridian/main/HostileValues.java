@@ -14,12 +14,25 @@ import meridian.server.Json;
  *
  * @param document resolves the schema's references
  * @param samples the ordinary values of the fields with these names, where the schema is not enough for a valid one
+ * @param texts what text fields get, by description
  */
-record HostileValues(JsonNode document, Map<String, Object> samples) {
+record HostileValues(JsonNode document, Map<String, Object> samples, Map<String, String> texts) {
     /** The name of the resources that exist. */
     static final String NAME = "mine";
 
-    private static final Map<String, String> TEXTS = Map.of(
+    static final Map<String, String> MISTAKES = Map.of(
+            "no text",
+            "",
+            "a word",
+            "yesterday",
+            "a number",
+            "-99999999999999999999",
+            "punctuation",
+            "%z: /{\\\0",
+            "a wrong URL",
+            "http://[/");
+
+    static final Map<String, String> COSTLY = Map.of(
             "30,000 letters", "a".repeat(30_000),
             "15,000 lines", "a\n".repeat(15_000),
             "control characters", "\1".repeat(10_000),
@@ -89,7 +102,7 @@ record HostileValues(JsonNode document, Map<String, Object> samples) {
             values.add(new Value("the largest number", Json.tree(Integer.MAX_VALUE)));
             values.add(new Value("a negative number", Json.tree(-1)));
         } else if (!schema.has("enum") && !schema.path("type").asText().equals("boolean")) {
-            TEXTS.forEach((description, text) -> values.add(new Value(description, Json.tree(text))));
+            texts.forEach((description, text) -> values.add(new Value(description, Json.tree(text))));
         }
         return values;
     }

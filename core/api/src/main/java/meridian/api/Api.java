@@ -283,7 +283,7 @@ public final class Api {
             case Refusal refusal -> ApiError.of(refusal);
             case NotPermitted denied -> ApiError.of(StoreReplies.refusal(denied.error()));
             case InvalidConfigException invalid -> new ApiError(Refusal.Code.INVALID, message, invalid.problems());
-            case IllegalArgumentException _ -> new ApiError(Refusal.Code.INVALID, message);
+
             default ->
                 new ApiError(Tasks.isBug(failure) ? Refusal.Code.INTERNAL : Refusal.Code.UNKNOWN_OUTCOME, message);
         };

@@ -1,5 +1,7 @@
 package meridian.cluster;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.Refusal;
 import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.Reply;
@@ -53,7 +56,7 @@ public final class StateFollower implements AutoCloseable {
                 WatchQuery changes = new WatchQuery(KeyRange.prefix(prefix), load() + 1, true, true, false);
                 watcher = store.watch(changes, _ -> job.thenAccept(Job::trigger));
                 watcher.ending().ifPresent(error -> {
-                    throw new IllegalStateException("Failed to watch the system state: " + error);
+                    throw new Refusal(UNAVAILABLE, "Failed to watch the system state: " + error);
                 });
             }
         } catch (RuntimeException e) {
@@ -87,7 +90,7 @@ public final class StateFollower implements AutoCloseable {
         while (true) {
             Reply<Result.Read> reply = store.read(query).get();
             if (!(reply instanceof Reply.Done<Result.Read>(Result.Read page, Reply.Header header))) {
-                throw new IllegalStateException("Failed to read the system state: " + reply);
+                throw new Refusal(UNAVAILABLE, "Failed to read the system state: " + reply);
             }
             page.keyValues().forEach(row -> values.put(key(row), Optional.of(row.value())));
             long revision = query.revision() == 0 ? header.revision() : query.revision();

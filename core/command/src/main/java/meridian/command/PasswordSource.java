@@ -29,7 +29,12 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
     public static final Set<String> VARIABLES = Set.of(OWN, NEW, TOKEN);
 
     public Optional<String> token() {
-        return environment.apply(TOKEN).filter(token -> !token.isEmpty());
+        Optional<String> token = environment.apply(TOKEN).filter(text -> !text.isEmpty());
+        if (token.isPresent() && token.get().chars().anyMatch(Character::isISOControl)) {
+            throw new Failure(
+                    TOKEN + " contains a line break or another control character: set it to the token alone.");
+        }
+        return token;
     }
 
     public String own(String user) {

@@ -1,6 +1,5 @@
 package meridian.component;
 
-import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.PERMISSION_DENIED;
 import static meridian.server.Refusal.Code.UNAUTHENTICATED;
 
@@ -130,9 +129,6 @@ public final class AdminAuth {
             return refused(question, e);
         } catch (NotPermitted e) {
             return refused(question, StoreReplies.refusal(e.error()));
-
-        } catch (IllegalArgumentException e) {
-            return refused(question, new Refusal(INVALID, String.valueOf(e.getMessage()), e));
         }
     }
 

@@ -81,7 +81,10 @@ public final class KeyJson {
     }
 
     private static Bytes bytes(String text, String isText) {
-        return isText.equals("false") ? Bytes.wrap(Base64.getDecoder().decode(text)) : Bytes.utf8(text);
+        return isText.equals("false")
+                ? Bytes.wrap(
+                        Refusal.unlessValid("Base64", () -> Base64.getDecoder().decode(text)))
+                : Bytes.utf8(text);
     }
 
     /** An opaque pagination cursor. */
@@ -92,7 +95,8 @@ public final class KeyJson {
     public static Optional<Bytes> after(AdminRequest question) {
         return question.parameter("after")
                 .filter(text -> !text.isEmpty())
-                .map(text -> Bytes.wrap(Base64.getUrlDecoder().decode(text)));
+                .map(text -> Bytes.wrap(Refusal.unlessValid(
+                        "cursor", () -> Base64.getUrlDecoder().decode(text))));
     }
 
     public static int limit(AdminRequest question) {

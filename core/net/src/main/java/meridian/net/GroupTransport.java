@@ -1,5 +1,7 @@
 package meridian.net;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.server.Refusal;
 
 /** A secondary group's view of the node's transport: the same connections, with its own service numbers. */
 public final class GroupTransport implements Transport {
@@ -83,6 +86,6 @@ public final class GroupTransport implements Transport {
     public void close() {
         served.forEach(service -> links.serve(
                 service,
-                (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("the group is closed here"))));
+                (_, _) -> CompletableFuture.failedFuture(new Refusal(UNAVAILABLE, "the group is closed here"))));
     }
 }

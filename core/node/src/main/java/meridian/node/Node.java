@@ -317,7 +317,8 @@ public final class Node implements AutoCloseable {
         Endpoints api = context.api().forRoot();
         api.local(
                 ClusterApi.DRAIN,
-                (_, member) -> drain.pending(new NodeId(member)).toArray(String[]::new));
+                (_, member) -> drain.pending(Refusal.unlessValid("member", () -> new NodeId(member)))
+                        .toArray(String[]::new));
         api.audited(
                 ClusterApi.FINISH_UPGRADE,
                 (_, _) -> StoreReplies.await(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))

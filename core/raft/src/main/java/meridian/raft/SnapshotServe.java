@@ -1,5 +1,8 @@
 package meridian.raft;
 
+import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.NOT_FOUND;
+
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -14,6 +17,7 @@ import meridian.base.Disk;
 import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
 import meridian.net.Transport;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +74,7 @@ final class SnapshotServe implements AutoCloseable {
     private byte[] openSnapshot() {
         closeIdle();
         if (open.size() >= OPEN_MAX) {
-            throw new IllegalStateException(OPEN_MAX + " snapshots are being read already: try again later");
+            throw new Refusal(BUSY, OPEN_MAX + " snapshots are being read already: try again later");
         }
         StateMachine.Snapshot snapshot = machine.snapshot();
         Open opened = new Open(snapshot, disk.list(snapshot.folder()));
@@ -92,7 +96,7 @@ final class SnapshotServe implements AutoCloseable {
         long id = in.varint();
         Open opened = open.get(id);
         if (opened == null) {
-            throw new IllegalStateException("snapshot " + id + " is not open (any more)");
+            throw new Refusal(NOT_FOUND, "snapshot " + id + " is not open (any more)");
         }
         opened.lastUsedNanos = ticker.nanos();
         return disk.read(opened.files.get((int) in.varint()), in.varint(), (int) in.varint());

@@ -61,7 +61,14 @@ public record AdminRequest(
         request.headers()
                 .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
         return new AdminRequest(
-                request.method().name(), uri.path(), uri.rawQuery(), body, headers, from, secure, certified);
+                request.method().name(),
+                Refusal.unlessValid("path", uri::path),
+                uri.rawQuery(),
+                body,
+                headers,
+                from,
+                secure,
+                certified);
     }
 
     /** Estimates the bytes of memory that the request occupies. */
@@ -91,14 +98,16 @@ public record AdminRequest(
     }
 
     public Set<String> parameterNames() {
-        return new QueryStringDecoder(query, false).parameters().keySet();
+        return parameters().keySet();
     }
 
     /** Returns the first value of a query parameter. */
     public Optional<String> parameter(String name) {
-        return Optional.ofNullable(
-                        new QueryStringDecoder(query, false).parameters().get(name))
-                .map(List::getFirst);
+        return Optional.ofNullable(parameters().get(name)).map(List::getFirst);
+    }
+
+    private Map<String, List<String>> parameters() {
+        return Refusal.unlessValid("query", new QueryStringDecoder(query, false)::parameters);
     }
 
     /** Parses the body. An empty one stands for an empty object. */

@@ -135,7 +135,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         AdminRequest request;
         try {
             request = AdminRequest.of(complete, Bytes.wrap(body.toByteArray()), client);
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException | Refusal _) {
             reject(AdminResponse.BAD_REQUEST, "Malformed URL.");
             return;
         }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,20 @@ public final class Refusal extends RuntimeException {
     public static void unless(boolean holds, Code code, String message) {
         if (!holds) {
             throw new Refusal(code, message);
+        }
+    }
+
+    /**
+     * Parses a part of a request.
+     *
+     * @param what names that part, such as "secret"
+     * @param parser throws {@link IllegalArgumentException} for invalid input
+     */
+    public static <T> T unlessValid(String what, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(Code.INVALID, "Invalid " + what + ": " + e.getMessage(), e);
         }
     }
 

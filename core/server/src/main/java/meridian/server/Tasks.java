@@ -1,12 +1,12 @@
 package meridian.server;
 
-import java.io.IOException;
+import io.netty.handler.codec.DecoderException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -47,16 +47,9 @@ public final class Tasks {
     /** A client that has found a bug can repeat it at will, so not every occurrence is logged. */
     private static final Duration LOG_INTERVAL = Duration.ofMillis(100);
 
-    /** These exceptions are how code rejects input, or reports a timeout, a failure of the network or the disk, or that something is not running. */
-    private static final List<Class<? extends Exception>> EXPECTED = List.of(
-            IOException.class,
-            UncheckedIOException.class,
-            InterruptedException.class,
-            TimeoutException.class,
-            RejectedExecutionException.class,
-            NoSuchElementException.class,
-            IllegalArgumentException.class,
-            IllegalStateException.class);
+    /** The JDK reports with these unchecked exceptions that the network or the disk has failed, or that work is no longer wanted. */
+    private static final List<Class<? extends RuntimeException>> EXPECTED =
+            List.of(UncheckedIOException.class, RejectedExecutionException.class, CancellationException.class);
 
     private static final AtomicLong UNEXPECTED = new AtomicLong();
     private static final AtomicLong LOGGED_NANOS =
@@ -211,9 +204,16 @@ public final class Tasks {
         }
     }
 
-    /** The exceptions that Meridian and its libraries declare are thrown on purpose. Most of those in the JDK are not. */
+    /**
+     * The exceptions that Meridian and its libraries declare are thrown on purpose. The JDK's unchecked ones are not, including {@link
+     * IllegalArgumentException} and {@link IllegalStateException}: code throws a {@link Refusal} for wrong input, or if something is not running.
+     */
     public static boolean isBug(Throwable error) {
         Throwable cause = error.getCause();
+        if (error instanceof DecoderException && cause instanceof IllegalArgumentException) {
+            // This is how Netty's decoders reject their input.
+            return false;
+        }
         if (cause != null
                 && (error instanceof CompletionException
                         || error instanceof ExecutionException

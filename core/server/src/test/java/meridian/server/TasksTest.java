@@ -1,5 +1,6 @@
 package meridian.server;
 
+import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +8,15 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.server.config.InvalidConfigException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,10 +113,17 @@ class TasksTest {
                         new Refusal(REFUSED, "no"),
                         new IOException("reset"),
                         new DecoderException("not HTTP"),
-                        new CompletionException(new NumberFormatException())))
+                        new DecoderException(new IllegalArgumentException("invalid header")),
+                        new CancellationException(),
+                        new InvalidConfigException(List.of()),
+                        new CompletionException(new Refusal(INVALID, "no", new NumberFormatException()))))
                 .noneMatch(Tasks::isBug);
         assertThat(List.of(
                         new NullPointerException(),
+                        new IllegalArgumentException(),
+                        new IllegalStateException(),
+                        new NoSuchElementException(),
+                        new CompletionException(new NumberFormatException()),
                         new DecoderException(new IndexOutOfBoundsException()),
                         new CompletionException(new AssertionError())))
                 .allMatch(Tasks::isBug);

@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.server.Refusal.Code.BUSY;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,6 +26,7 @@ import meridian.paxos.AcceptorId;
 import meridian.paxos.PaxosCodec;
 import meridian.paxos.Request;
 import meridian.paxos.Response;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.store.rocks.RocksRegisters;
 
@@ -73,7 +76,7 @@ final class AcceptorThread implements AutoCloseable {
             batch.requests.add(new Request.Envelope(epoch, to, PaxosCodec.request(in)));
         }
         if (!capacity.tryAcquire(message.length)) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the acceptor's disk does not keep up"));
+            return CompletableFuture.failedFuture(new Refusal(BUSY, "the acceptor's disk does not keep up"));
         }
         queue.add(batch);
         turns.signal();

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,10 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
                 return;
             } catch (CancellationException e) {
                 throw e;
-            } catch (IllegalStateException e) {
+            } catch (IllegalStateException | Refusal e) {
+                if (e instanceof Refusal refusal && refusal.code() != UNAVAILABLE) {
+                    throw e;
+                }
                 Refusal.unless(
                         attempt < ATTEMPTS,
                         REFUSED,

@@ -192,18 +192,20 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Spac
         change.current()
                 .filter(old -> !old.survive().equals(change.wanted().survive()))
                 .ifPresent(
-                        old -> Declaration.require(
+                        old -> Refusal.unless(
                                 old.kind().equals("raft")
                                         && (old.copies() == 0
                                                 || (old.copies() == 1)
                                                         == change.wanted()
                                                                 .survive()
                                                                 .equals(Survival.NONE.word())),
+                                INVALID,
                                 "what it survives cannot change in this way, because its number of copies or its acceptors are fixed"));
         change.current()
                 .filter(old -> old.kind().equals("paxos") && change.residency().allows(old.home()))
-                .ifPresent(old -> Declaration.require(
+                .ifPresent(old -> Refusal.unless(
                         old.home().equals(change.wanted().home()),
+                        INVALID,
                         "a Paxos space cannot move: give it home: " + old.home()));
     }
 

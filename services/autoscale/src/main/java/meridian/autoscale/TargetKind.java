@@ -1,5 +1,7 @@
 package meridian.autoscale;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.paxos.Content;
+import meridian.server.Refusal;
 
 /** Autoscaling targets as resources of the administration API. */
 public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
@@ -68,8 +71,9 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
     /** Refuses regions that the residency of the application excludes. */
     public static void requireAllowed(Collection<String> regions, Declaration declaration) {
         Residency residency = declaration.inherited().residency();
-        regions.forEach(region -> Declaration.require(
+        regions.forEach(region -> Refusal.unless(
                 residency.allows(region),
+                INVALID,
                 "the region " + region + " is not in the application's residency: " + residency.describe()));
     }
 

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import meridian.access.Permission.Action;
-import meridian.api.Declaration;
 import meridian.api.Endpoints;
 import meridian.api.Releases;
 import meridian.api.Request;
@@ -82,13 +81,15 @@ final class DeployOperations {
         String application = existing(writable(request, wanted.name()));
         parts.credentials().noteDeployment(request, application);
         Optional<Long> seconds = Optional.ofNullable(wanted.timeoutSeconds());
-        Declaration.require(
+        Refusal.unless(
                 seconds.stream().allMatch(each -> each > 0 && each <= Integer.MAX_VALUE),
+                INVALID,
                 "The timeout is out of range.");
         List<String> command = Objects.requireNonNullElse(wanted.command(), List.of());
         String line = (wanted.job() + " " + String.join(" ", command)).strip();
-        Declaration.require(
+        Refusal.unless(
                 line.length() <= COMMAND_LENGTH_MAX && !line.contains("\0"),
+                INVALID,
                 "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
         ResourceId id = ResourceType.APPLICATION.id(application);
         parts.node().residencies().requireServable(id);
@@ -149,14 +150,14 @@ final class DeployOperations {
         });
         api.write(DeployApi.SET_SECRET, "Secrets/set", (request, wanted) -> {
             String name = writable(request, wanted.name());
-            String secret = Program.VARIABLE.parser().apply(wanted.secret());
+            String secret = secretNamed(wanted.secret());
             parts.credentials().noteDeployment(request, name);
             return new Endpoints.Write<>(
                     name + ": " + secret, () -> parts.secrets().set(name, secret, wanted.value(), request.owner()));
         });
         api.write(DeployApi.DELETE_SECRET, "Secrets/delete", (request, wanted) -> {
             String name = writable(request, wanted.name());
-            String secret = Program.VARIABLE.parser().apply(wanted.secret());
+            String secret = secretNamed(wanted.secret());
             return new Endpoints.Write<>(name + ": " + secret, () -> {
                 parts.secrets().delete(name, secret);
                 return true;
@@ -220,5 +221,10 @@ final class DeployOperations {
                         Objects.requireNonNullElse(tail.since(), 0L),
                         Objects.requireNonNullElse(tail.lines(), LOG_LINES))
                 .toArray(String[]::new);
+    }
+
+    private static String secretNamed(String name) {
+        return Refusal.unlessValid(
+                "name of a secret", () -> Program.VARIABLE.parser().apply(name));
     }
 }

@@ -1,5 +1,6 @@
 package meridian.deploy;
 
+import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.time.Duration;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.api.Declaration;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Encryption;
@@ -137,11 +137,12 @@ final class Secrets {
     /** Returns whether a service or a job uses the secret, and so gets a new release. */
     boolean set(String application, String name, String value, String author) {
         Refusal.unless(!keys.isEmpty(), REFUSED, "The nodes have no key to encrypt secrets: set deploy.secrets-key.");
-        Declaration.require(
+        Refusal.unless(
                 Bytes.utf8(value).length() <= DeployApi.SECRET_BYTES_MAX,
+                INVALID,
                 "A secret has at most " + DeployApi.SECRET_BYTES_MAX + " bytes.");
-        Declaration.require(
-                !value.isEmpty() && !value.contains("\0"), "A secret is not empty, and has no NUL character.");
+        Refusal.unless(
+                !value.isEmpty() && !value.contains("\0"), INVALID, "A secret is not empty, and has no NUL character.");
         Encryption key = keys.getFirst();
         return node.state().transact(txn -> {
             List<Version> versions = new ArrayList<>(

@@ -128,8 +128,14 @@ public final class CacheOperations {
 
     /** @throws IllegalArgumentException if the request is invalid */
     PurgeResult purge(Selection selection) {
-        return purger.purge(Purge.parse(
-                orNone(selection.urls), orNone(selection.prefixes), orNone(selection.tags), selection.soft));
+        return purger.purge(parse(selection));
+    }
+
+    private static Purge parse(Selection selection) {
+        return Refusal.unlessValid(
+                "selection",
+                () -> Purge.parse(
+                        orNone(selection.urls), orNone(selection.prefixes), orNone(selection.tags), selection.soft));
     }
 
     private static List<String> orNone(@Nullable List<String> texts) {
@@ -144,7 +150,7 @@ public final class CacheOperations {
      */
     Caches describe(String url) {
         if (!url.isEmpty()) {
-            Purge.parse(List.of(url), List.of(), List.of(), false);
+            parse(new Selection(List.of(url), List.of(), List.of(), false));
         }
         return new Caches(caches.apply(new Query(url)));
     }
@@ -170,10 +176,9 @@ public final class CacheOperations {
             return AdminResponse.json(AdminResponse.OK, Json.tree(operation.run()));
         } catch (IOException _) {
             return new ApiError(INVALID, "The body is not JSON with the arrays urls, prefixes or tags.").response();
-        } catch (IllegalArgumentException e) {
-            return new ApiError(INVALID, String.valueOf(e.getMessage())).response();
         } catch (Refusal e) {
-            return new ApiError(UNAVAILABLE, String.valueOf(e.getMessage())).response();
+            // A purge can always be repeated.
+            return new ApiError(e.code() == INVALID ? INVALID : UNAVAILABLE, e.getMessage()).response();
         }
     }
 }

@@ -163,7 +163,9 @@ record FilesPages(
                             piece.path("id").asText()),
                     piece.path("at").asLong(),
                     piece.path("size").asLong(),
-                    Base64.getDecoder().decode(piece.path("data").asText()));
+                    Refusal.unlessValid(
+                            "data",
+                            () -> Base64.getDecoder().decode(piece.path("data").asText())));
             if (whole.isPresent()) {
                 objects.put(
                         name,

@@ -16,6 +16,7 @@ import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Tables;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.server.streaming.Buffers;
 import meridian.store.Store;
@@ -119,7 +120,7 @@ record LocalObjects(ObjectStore objects, MetadataSpace metadata) implements Obje
                         listener.changed(keys);
                     }
                 }
-            } catch (IllegalStateException e) {
+            } catch (Refusal e) {
                 LOG.debug("The watch of bucket {} ended", bucket, e);
             }
             listener.reset();

@@ -9,6 +9,7 @@ import meridian.api.ResourceKind.NoStatus;
 import meridian.paxos.Content;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Syntax;
+import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
@@ -19,7 +20,7 @@ public final class ConnectionKind extends ResourceKind<ConnectionKind.Spec, Reso
     /** @param secret empty unless a request sets it */
     public record Spec(String url, String header, String secret) {
         Connection connection() {
-            return new Connection(URI.create(url), secret, header);
+            return Refusal.unlessValid("connection", () -> new Connection(URI.create(url), secret, header));
         }
 
         @Override

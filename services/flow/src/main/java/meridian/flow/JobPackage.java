@@ -33,7 +33,7 @@ record JobPackage(Resources resources, Workers workers, Location target) {
                 INVALID,
                 "A jar deletes no files. Replace `retention` by a lifecycle rule of the bucket.");
         Refusal.unless(url.matches("s3://.+/.+\\.jar"), INVALID, "Expected an object such as s3://jobs/sales.jar.");
-        Location target = Location.parse(url);
+        Location target = Refusal.unlessValid("destination", () -> Location.parse(url));
         if (target.bucket().equals(Buckets.SYSTEM) || !resources.buckets().exists(target.bucket())) {
             throw Refusal.notFound("bucket", target.bucket());
         }

@@ -72,7 +72,12 @@ final class TaskEndpoint implements HttpServer.Handler {
                         () -> new Refusal(REFUSED, "Attempt " + holder.attempt() + " was replaced by a newer one."));
         Handlers handlers = new Handlers(new HashMap<>());
         new ConnectorCalls(
-                        resources, state.find(holder.pipeline()).orElseThrow().pipeline(), fence, holder.caller())
+                        resources,
+                        state.find(holder.pipeline())
+                                .orElseThrow(() -> Refusal.notFound("pipeline", holder.pipeline()))
+                                .pipeline(),
+                        fence,
+                        holder.caller())
                 .register(handlers);
         PipeRpc.Handler<JsonNode, ?> handler = handlers.byPath.get(request.path());
         return handler == null

@@ -1,11 +1,14 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.cluster.SystemState;
 import meridian.server.Json;
+import meridian.server.Refusal;
 
 /** Reads and changes the {@link BrokerMap} in the system state. */
 record BrokerRegistry(SystemState state) {
@@ -16,6 +19,10 @@ record BrokerRegistry(SystemState state) {
     /** As far as this node has applied it. Empty until Kafka is used. */
     Optional<BrokerMap> read() {
         return state.get(KEY).map(row -> Json.decode(row.value().array(), BrokerMap.class));
+    }
+
+    BrokerMap require() {
+        return read().orElseThrow(() -> new Refusal(UNAVAILABLE, "No Kafka broker has started yet."));
     }
 
     /** @param initial the map to change if none exists yet */
@@ -33,6 +40,6 @@ record BrokerRegistry(SystemState state) {
 
     BrokerMap change(UnaryOperator<BrokerMap> change) {
         state.catchUp();
-        return change(() -> read().orElseThrow(), change);
+        return change(this::require, change);
     }
 }

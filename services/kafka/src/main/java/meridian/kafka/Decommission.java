@@ -77,7 +77,7 @@ final class Decommission {
     void run(int voters) throws InterruptedException, ExecutionException {
         Set<String> members = names(_ -> true);
         Set<String> draining = names(ClusterMember::draining);
-        BrokerMap brokers = registry.read().orElseThrow();
+        BrokerMap brokers = registry.require();
         drained.removeIf(node -> members.contains(node) && !draining.contains(node));
         missingSince
                 .keySet()
@@ -94,9 +94,7 @@ final class Decommission {
         }
         if (voters > brokers.controllerCount()) {
             try (AdminLease lease = new AdminLease(Admin.create(connection))) {
-                removeVoters(
-                        lease.admin(),
-                        id -> !registry.read().orElseThrow().names().containsKey(id));
+                removeVoters(lease.admin(), id -> !registry.require().names().containsKey(id));
             }
         }
     }

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -8,11 +10,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Permission;
 import meridian.api.Request;
 import meridian.component.Topics;
+import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@link TopicKind#MESSAGES}. */
@@ -21,6 +25,7 @@ record NewestMessages(Topics topics) {
     private static final int SEARCHED = 100_000;
     private static final int LENGTH_MAX = 8 << 10;
     private static final int READS_MAX = 16;
+    private static final Pattern CURSOR = Pattern.compile("(-?\\d{1,18}+(,|$))*+");
 
     TopicKind.Messages read(Request request, TopicKind.Search wanted) {
         String topic = wanted.name();
@@ -76,6 +81,10 @@ record NewestMessages(Topics topics) {
     }
 
     private static Optional<Long> offset(@Nullable String cursor, int partition, Topics.Range range) {
+        Refusal.unless(
+                cursor == null || CURSOR.matcher(cursor).matches(),
+                INVALID,
+                "The cursor is not one that a page of messages has returned.");
         return Optional.ofNullable(cursor)
                 .filter(text -> !text.isEmpty())
                 .flatMap(text -> Stream.of(text.split(",")).skip(partition).findFirst())

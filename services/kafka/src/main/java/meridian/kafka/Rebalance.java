@@ -36,7 +36,7 @@ record Rebalance(NodeContext node, Map<String, Object> connection, Decommission 
 
     /** One step of the leader's job. */
     void run() throws InterruptedException, ExecutionException {
-        BrokerMap brokers = new BrokerRegistry(node.state()).read().orElseThrow();
+        BrokerMap brokers = new BrokerRegistry(node.state()).require();
         Optional<String> next = brokers.brokers().keySet().stream()
                 .filter(name -> !brokers.of(name).founder()
                         && !marker(name)

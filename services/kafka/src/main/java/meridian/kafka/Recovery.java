@@ -183,8 +183,8 @@ final class Recovery {
 
     private Set<Integer> brokersOfLiveNodes() {
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
-        Map<Integer, String> names = new HashMap<>(
-                new BrokerRegistry(node.state()).read().orElseThrow().names());
+        Map<Integer, String> names =
+                new HashMap<>(new BrokerRegistry(node.state()).require().names());
         names.values().removeIf(name -> !alive.contains(new NodeId(name)));
         return names.keySet();
     }

@@ -98,7 +98,7 @@ public final class ReplicationFactor {
 
     /** Runs one step of the leader's job. Returns whether it has nothing to do. */
     boolean run(Broker.Load load) throws InterruptedException, ExecutionException {
-        BrokerMap brokers = new BrokerRegistry(node.state()).read().orElseThrow();
+        BrokerMap brokers = new BrokerRegistry(node.state()).require();
         Goal goal = goal(brokers);
         int factor = brokers.replicationFactor();
         if (!isTooLow(brokers, load)) {

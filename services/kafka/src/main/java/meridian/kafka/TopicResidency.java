@@ -31,7 +31,7 @@ record TopicResidency(NodeContext node, Map<String, Object> connection, Decommis
         }
         try (AdminLease lease = new AdminLease(Admin.create(connection))) {
             Admin admin = lease.admin();
-            BrokerMap brokers = new BrokerRegistry(node.state()).read().orElseThrow();
+            BrokerMap brokers = new BrokerRegistry(node.state()).require();
             Map<Integer, Site> known = Rack.ofBrokers(admin).get();
             Map<Integer, Site> targets = decommission.targets(admin, brokers);
             Map<TopicPartition, List<Integer>> replicas = Decommission.replicas(admin);

@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +23,6 @@ import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.api.Change;
 import meridian.api.DataFlow;
-import meridian.api.Declaration;
 import meridian.api.Denials;
 import meridian.api.Item;
 import meridian.api.Request;
@@ -272,15 +273,18 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
     @Override
     public void check(Request request, Change<TopicKind.Spec> change) {
         change.current()
-                .ifPresent(current -> Declaration.require(
+                .ifPresent(current -> Refusal.unless(
                         partitions(change.wanted()) >= partitions(current),
+                        INVALID,
                         "it has " + current.partitions() + " partitions, and their number cannot decrease"));
-        Declaration.require(
+        Refusal.unless(
                 !change.residency().restricts() || !InternalTopics.contains(change.name()),
+                INVALID,
                 "an internal topic has no residency of its own");
-        Declaration.require(
+        Refusal.unless(
                 !change.residency().restricts()
                         || !Boolean.parseBoolean(change.wanted().settings().get("remote.storage.enable")),
+                INVALID,
                 "tiered storage is in no region, so a topic with a residency cannot use it");
         execute(change, true);
     }

@@ -181,7 +181,7 @@ final class TopicSource implements BackupSource {
                 .apply(new Description(
                         name,
                         replicas,
-                        replicas >= registry.read().orElseThrow().replicationFactor()
+                        replicas >= registry.require().replicationFactor()
                                 && !(replicas == 1 && ReplicationFactor.isSingleReplica(settings)),
                         settings,
                         ranges,
@@ -295,7 +295,7 @@ final class TopicSource implements BackupSource {
         }
         Map<String, String> settings = new HashMap<>(topic.settings);
         settings.putAll(RESTORING);
-        BrokerMap brokers = registry.read().orElseThrow();
+        BrokerMap brokers = registry.require();
         int fewest = topic.followsCluster ? brokers.replicationFactor() : 1;
         int replicas = Math.clamp(topic.replicas, fewest, brokers.brokers().size());
         Residency residency = node.residencies().of(Topics.id(name));
@@ -353,7 +353,7 @@ final class TopicSource implements BackupSource {
                         .leader())
                 .map(found -> found.id())
                 .orElse(-1);
-        return registry.read().orElseThrow().brokers().entrySet().stream()
+        return registry.require().brokers().entrySet().stream()
                 .filter(each -> each.getValue().id() == id)
                 .map(each -> new NodeId(each.getKey()))
                 .findFirst()

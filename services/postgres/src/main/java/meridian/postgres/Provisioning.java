@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,7 @@ import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Installation;
 import meridian.postgres.server.Login;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates databases, empty or from a backup. It checks no permissions. */
@@ -116,15 +119,9 @@ record Provisioning(Instances host) implements Frontend.Servers {
 
     /** Returns false if the source has no working primary, so that the archive may lack the last commits. */
     boolean restore(SqlApi.Recover request) {
+        Optional<Instant> time = Optional.ofNullable(request.time()).map(this::pastTime);
         Health health = health(request.name());
         Database source = health.database();
-        Optional<Instant> time = Optional.ofNullable(request.time()).map(Instant::parse);
-        Refusal.unless(
-                time.stream()
-                        .allMatch(target -> target.toEpochMilli()
-                                <= host.node().environment().clock().unixMillis()),
-                INVALID,
-                "The time is in the future.");
         List<Backup> all = host.catalog().backups(source.id());
         Refusal.unless(!all.isEmpty(), REFUSED, "Database \"" + source.name() + "\" has no backup.");
         Backup backup = all.reversed().stream()
@@ -147,6 +144,25 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 new Database.Origin(
                         source.name(), source.id(), backup, source.topology().epoch(), target));
         return !target.isEmpty();
+    }
+
+    private Instant pastTime(String text) {
+        Instant time;
+        try {
+            time = Instant.parse(text);
+        } catch (DateTimeParseException _) {
+            throw invalidTime("expected a time such as 2026-01-31T12:00:00Z");
+        }
+        if (time.isBefore(Instant.EPOCH)) {
+            throw invalidTime("is before 1970");
+        }
+        Instant now = Instant.ofEpochMilli(host.node().environment().clock().unixMillis());
+        Refusal.unless(!time.truncatedTo(ChronoUnit.MILLIS).isAfter(now), INVALID, "The time is in the future.");
+        return time;
+    }
+
+    private static InvalidConfigException invalidTime(String message) {
+        return new InvalidConfigException(List.of(InvalidConfigException.Problem.at(0, "time", message)));
     }
 
     private void inheritResidency(String source, String copy) {

@@ -2,6 +2,7 @@ package meridian.query;
 
 import static meridian.server.Refusal.Code.BUSY;
 import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -96,7 +97,8 @@ final class QueryJobs implements AutoCloseable {
         QueryJob job = new QueryJob(request, task, afterwards, sources, folder);
         job.access.resources().addAll(resources);
         synchronized (this) {
-            if (closed || open.size() >= JOBS_MAX || ofSameUser(open.values(), job) >= JOBS_PER_USER) {
+            Refusal.unless(!closed, UNAVAILABLE, "The node is stopping.");
+            if (open.size() >= JOBS_MAX || ofSameUser(open.values(), job) >= JOBS_PER_USER) {
                 throw new Refusal(BUSY, "Too many queries are open; try again.");
             }
             open.put(job.id, job);

@@ -169,7 +169,7 @@ final class RunningSso implements RunningComponent, SingleSignOn {
         return request -> {
             try {
                 return handler.respond(request).with("cache-control", "no-store");
-            } catch (Refusal | IllegalArgumentException e) {
+            } catch (Refusal e) {
                 return Api.errorOf(e).response();
             }
         };

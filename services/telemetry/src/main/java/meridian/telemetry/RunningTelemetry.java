@@ -210,7 +210,9 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
                         from,
                         null,
                         metric,
-                        Kind.oneOf(Statistic.class).parser().apply(statistic),
+                        Refusal.unlessValid(
+                                "statistic",
+                                () -> Kind.oneOf(Statistic.class).parser().apply(statistic)),
                         null,
                         region,
                         null,

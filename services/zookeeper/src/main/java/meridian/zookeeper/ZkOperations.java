@@ -1,5 +1,7 @@
 package meridian.zookeeper;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +12,7 @@ import meridian.api.Request;
 import meridian.base.NodeId;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
+import meridian.server.Refusal;
 
 /** The handlers of {@link ZkApi}. The server checks the permissions on paths. */
 record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensembles) {
@@ -21,7 +24,7 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
                 .rpc(
                         Rpc.Spec.bulk("zookeeper-sessions", Boolean.class, ZkApi.Session[].class),
                         _ -> running.process()
-                                .orElseThrow()
+                                .orElseThrow(() -> new Refusal(UNAVAILABLE, "ZooKeeper does not run on this node."))
                                 .call(ServerApi.SESSIONS, true, TIMEOUT)
                                 .join());
         Endpoints api = node.api().forUsersOf(ZkApi.KIND);

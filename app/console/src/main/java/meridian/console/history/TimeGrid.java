@@ -1,5 +1,9 @@
 package meridian.console.history;
 
+import static meridian.server.Refusal.Code.INVALID;
+
+import meridian.server.Refusal;
+
 /**
  * Consecutive clock-aligned steps.
  *
@@ -18,7 +22,7 @@ record TimeGrid(long first, long step, int count) {
 
     TimeGrid {
         if (step <= 0 || count < 0 || count > COUNT_MAX) {
-            throw new IllegalArgumentException("invalid time range: " + count + " steps of " + step + " ms");
+            throw new Refusal(INVALID, "invalid time range: " + count + " steps of " + step + " ms");
         }
     }
 

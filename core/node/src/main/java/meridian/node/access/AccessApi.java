@@ -1,5 +1,6 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.PERMISSION_DENIED;
 import static meridian.server.Refusal.Code.REFUSED;
 
@@ -17,7 +18,6 @@ import meridian.access.ApiToken;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
-import meridian.api.Declaration;
 import meridian.api.Denials;
 import meridian.api.Endpoints;
 import meridian.api.Request;
@@ -138,11 +138,12 @@ public record AccessApi(NodeContext node) {
     Permission requireValid(RoleKind.Grant grant) {
         ResourceKinds kinds = ResourceKinds.of(node.report().components().stream());
         Permission permission = grant.permission();
-        Declaration.require(kinds.contains(grant.on()), "Unknown resource kind; the kinds are " + kinds + ".");
-        Declaration.require(
+        Refusal.unless(kinds.contains(grant.on()), INVALID, "Unknown resource kind; the kinds are " + kinds + ".");
+        Refusal.unless(
                 !grant.on().equals(Permission.KEYS) || permission.action() != Permission.Action.ADMIN,
+                INVALID,
                 "Keys support only read, write or readwrite.");
-        Declaration.require(permission.isValid(), "The grant covers no name: give one, or a prefix.");
+        Refusal.unless(permission.isValid(), INVALID, "The grant covers no name: give one, or a prefix.");
         return permission;
     }
 
@@ -174,7 +175,7 @@ public record AccessApi(NodeContext node) {
 
     private ApiToken.Issued createToken(Request request, TokenApi.NewToken wanted) {
         String user = Objects.requireNonNullElse(wanted.user(), request.owner());
-        Declaration.require(!user.isEmpty(), "Name the token's user, or log in.");
+        Refusal.unless(!user.isEmpty(), INVALID, "Name the token's user, or log in.");
         Optional<SingleSignOn> session = SingleSignOn.ofSession(node, request.caller());
         request.require(
                 user,
@@ -185,8 +186,10 @@ public record AccessApi(NodeContext node) {
                                 && !request.user().isOpen()));
         String title = Objects.requireNonNullElse(wanted.title(), "");
         long seconds = Objects.requireNonNullElse(wanted.ttlSeconds(), TOKEN_SECONDS);
-        Declaration.require(
-                seconds >= 0 && seconds <= TOKEN_SECONDS_MAX, "A token lives up to 100 years, or with 0 for ever.");
+        Refusal.unless(
+                seconds >= 0 && seconds <= TOKEN_SECONDS_MAX,
+                INVALID,
+                "A token lives up to 100 years, or with 0 for ever.");
         Duration life = Duration.ofSeconds(seconds);
         return request.audited("Tokens/create", (user + ": " + title).strip(), () -> {
             if (session.isPresent() && user.equals(request.owner())) {

@@ -1,5 +1,7 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +15,7 @@ import meridian.api.ResourceKind.NoStatus;
 import meridian.base.Bytes;
 import meridian.command.ApiCall;
 import meridian.paxos.Content;
+import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -61,7 +64,7 @@ public final class RoleKind extends ResourceKind<RoleKind.Spec, ResourceKind.NoS
         }
 
         public Permission permission() {
-            Declaration.require(action.matches("read|write|readwrite|admin"), "The action is " + ACTION);
+            Refusal.unless(action.matches("read|write|readwrite|admin"), INVALID, "The action is " + ACTION);
             Permission.Action parsed = Permission.Action.valueOf(
                     action.replace("readwrite", "read_write").toUpperCase(Locale.ROOT));
             return prefix

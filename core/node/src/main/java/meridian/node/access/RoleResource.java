@@ -1,5 +1,7 @@
 package meridian.node.access;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -8,11 +10,11 @@ import java.util.Set;
 import meridian.access.AccessChange;
 import meridian.access.Authorizer;
 import meridian.api.Change;
-import meridian.api.Declaration;
 import meridian.api.Denials;
 import meridian.api.Request;
 import meridian.api.Resource;
 import meridian.api.ResourceKind;
+import meridian.server.Refusal;
 
 /** Serves {@link RoleKind}. Users see their own roles, and only root sees and changes all. */
 record RoleResource(AccessApi access) implements Resource<RoleKind.Spec, ResourceKind.NoStatus> {
@@ -54,8 +56,9 @@ record RoleResource(AccessApi access) implements Resource<RoleKind.Spec, Resourc
             if (!before.contains(grant)) {
                 var _ = access.requireValid(grant);
             }
-            Declaration.require(
+            Refusal.unless(
                     names.add(List.of(grant.on(), grant.resource(), grant.prefix(), grant.end())),
+                    INVALID,
                     "There are two grants on " + grant.on() + " " + grant.names() + ".");
         }
     }

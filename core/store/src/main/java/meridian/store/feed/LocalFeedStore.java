@@ -1,5 +1,7 @@
 package meridian.store.feed;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.Refusal;
 import meridian.store.Comparison;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -112,7 +115,7 @@ public record LocalFeedStore(Store store) implements FeedStore {
             case StoreError.TooManyEvents(long large, var _)
             when withDeletes -> new Page(List.of(), large - 1, false, true);
             case StoreError.Compacted _, StoreError.TooManyEvents _ -> new Page(List.of(), revision, true);
-            default -> throw new IllegalStateException("The watch has ended: " + polled.ending);
+            default -> throw new Refusal(UNAVAILABLE, "The watch has ended: " + polled.ending);
         };
     }
 
@@ -125,7 +128,7 @@ public record LocalFeedStore(Store store) implements FeedStore {
             polled = poll(new WatchQuery(part, revision, true, true, false), true);
         }
         if (polled.batch.revision() < revision) {
-            throw new IllegalStateException("Revision " + revision + " cannot be read: " + polled.ending);
+            throw new Refusal(UNAVAILABLE, "Revision " + revision + " cannot be read: " + polled.ending);
         }
         List<Change> changes = polled.batch.events().stream()
                 .filter(event -> event.revision() == revision)
@@ -197,6 +200,6 @@ public record LocalFeedStore(Store store) implements FeedStore {
         if (reply instanceof Reply.Done<T> done) {
             return done;
         }
-        throw new IllegalStateException("A request to the store failed: " + reply);
+        throw new Refusal(UNAVAILABLE, "A request to the store failed: " + reply);
     }
 }

@@ -1,6 +1,7 @@
 package meridian.store.state;
 
 import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -418,7 +419,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     /** A space may be deleted while requests are in flight. */
     private void requireOpen() {
         if (closed) {
-            throw new IllegalStateException("the store is closed");
+            throw new Refusal(UNAVAILABLE, "the store is closed");
         }
     }
 

@@ -136,8 +136,10 @@ public final class BuildStore {
      * @param released those of all its releases
      */
     public BuildApi.Missing begin(BuildApi.Begin upload, Set<String> inUse, Set<String> released) {
-        Declaration.require(
-                upload.hash().matches("[0-9a-f]{64}") && upload.size() > 0, "The hash or the size is invalid.");
+        Refusal.unless(
+                upload.hash().matches("[0-9a-f]{64}") && upload.size() > 0,
+                INVALID,
+                "The hash or the size is invalid.");
         Refusal.unless(
                 upload.size() <= bytesMax,
                 REFUSED,
@@ -243,8 +245,9 @@ public final class BuildStore {
     /** Returns before the part is stored, which takes several round trips between regions. {@link #finish} finds one that was lost. */
     public void put(BuildApi.Part part) {
         Build build = require(part.name(), part.hash());
-        Declaration.require(
+        Refusal.unless(
                 part.index() >= 0 && part.index() < build.parts() && part.data().length() == build.sizeOf(part.index()),
+                INVALID,
                 "The part does not match the size of the build. Have its files changed?");
         node.diskAlarm().refusal().ifPresent(reason -> {
             throw new Refusal(REFUSED, reason);

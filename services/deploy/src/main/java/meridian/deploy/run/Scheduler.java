@@ -1,5 +1,6 @@
 package meridian.deploy.run;
 
+import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.NOT_FOUND;
 import static meridian.server.Refusal.Code.REFUSED;
 
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import meridian.api.Declaration;
 import meridian.base.NodeId;
 import meridian.base.Spelling;
 import meridian.base.Ticker;
@@ -113,8 +113,9 @@ public final class Scheduler {
                         "job or service", name, current.programs().processes().keySet()));
 
         RunPlan plan = plan(application, name, current);
-        Declaration.require(
+        Refusal.unless(
                 plan.job().isPresent() || !command.isEmpty(),
+                INVALID,
                 name + " is a service: add the command to run, after --.");
         Run.Limits limits = new Run.Limits(
                 plan.job().map(Job::startingDeadlineMillis).orElse(Job.STARTING_DEADLINE.toMillis()),

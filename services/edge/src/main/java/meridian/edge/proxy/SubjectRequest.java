@@ -1,5 +1,7 @@
 package meridian.edge.proxy;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -16,6 +18,7 @@ import meridian.component.Header;
 import meridian.component.Subjects;
 import meridian.edge.http.HopByHopHeaders;
 import meridian.edge.request.Reply;
+import meridian.server.Refusal;
 
 /** Sends an HTTP request as a request on a NATS subject, and responds with the first reply. */
 final class SubjectRequest implements RequestHandler {
@@ -78,7 +81,7 @@ final class SubjectRequest implements RequestHandler {
 
     private static Reply refusal(Throwable error) {
         return Reply.of(
-                error instanceof IllegalArgumentException
+                error instanceof Refusal refusal && refusal.code() == INVALID
                         ? HttpResponseStatus.BAD_REQUEST
                         : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 String.valueOf(error.getMessage()));

@@ -1,5 +1,7 @@
 package meridian.files.maintenance;
 
+import static meridian.server.Refusal.Code.UNAVAILABLE;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +30,7 @@ import meridian.files.meta.Buckets;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.Queues;
 import meridian.raft.Replicator;
+import meridian.server.Refusal;
 import meridian.spaces.Spaces;
 import org.jspecify.annotations.Nullable;
 
@@ -227,7 +230,7 @@ public final class Maintenance {
     private ChunkRepair.Report scrub() {
         Job job = repairJob;
         if (job == null) {
-            throw new IllegalStateException("The metadata space is not open on this node yet.");
+            throw new Refusal(UNAVAILABLE, "The metadata space is not open on this node yet.");
         }
         CompletableFuture<ChunkRepair.Report> report = new CompletableFuture<>();
         scrubs.add(report);

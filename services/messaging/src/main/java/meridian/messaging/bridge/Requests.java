@@ -1,6 +1,7 @@
 package meridian.messaging.bridge;
 
 import static meridian.server.Refusal.Code.BUSY;
+import static meridian.server.Refusal.Code.INVALID;
 
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,8 @@ public final class Requests implements Subjects, Subscription.Local {
         Message message = Message.of(Subject.of(subject), Subject.of(reply), headers, body);
         if (!message.subject().isValidLiteral()
                 || message.length() > broker.config().payloadMax()) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException(
-                    "The subject is invalid, or the message exceeds messaging.payload-max."));
+            return CompletableFuture.failedFuture(
+                    new Refusal(INVALID, "The subject is invalid, or the message exceeds messaging.payload-max."));
         }
         if (pending.size() >= PENDING_MAX) {
             return CompletableFuture.failedFuture(

@@ -1,5 +1,7 @@
 package meridian.telemetry.spec;
 
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.api.Change;
-import meridian.api.Declaration;
 import meridian.api.Denials;
 import meridian.api.Releases;
 import meridian.api.Request;
@@ -194,8 +195,9 @@ public final class Tenants implements Resource<TelemetrySpec, ResourceKind.NoSta
         authorizeLimits(request, change.name(), change.wanted());
         change.wanted().alerts().values().stream()
                 .flatMap(rule -> rule.receivers().stream())
-                .forEach(name -> Declaration.require(
+                .forEach(name -> Refusal.unless(
                         config.receivers().containsKey(name),
+                        INVALID,
                         "the nodes' telemetry.receivers has no receiver \"" + name + "\""));
     }
 

@@ -1,6 +1,9 @@
 package meridian.zookeeper.process;
 
+import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.PERMISSION_DENIED;
 import static meridian.server.Refusal.Code.REFUSED;
+import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +15,7 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.component.RemoteAccess;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.zookeeper.Membership;
 import meridian.zookeeper.ServerApi;
 import meridian.zookeeper.ZkApi;
@@ -23,6 +27,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
@@ -51,19 +56,25 @@ record LocalClient(Clients clients) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (KeeperException e) {
-            throw new IllegalStateException(describe(e), e);
+            throw refusal(e);
         } finally {
             clients.tickets.remove(ticket);
         }
     }
 
-    private static String describe(KeeperException error) {
+    private static Refusal refusal(KeeperException error) {
+        String path = error.getPath();
         return switch (error.code()) {
-            case NONODE -> "Znode " + error.getPath() + " does not exist.";
-            case NOTEMPTY -> "Znode " + error.getPath() + " has children: add --recursive.";
-            case NOAUTH -> "Permission denied for " + error.getPath() + ", by the user's roles or by an ACL.";
-            case QUOTAEXCEEDED -> "ZooKeeper's memory or a node's disk is full.";
-            default -> String.valueOf(error.getMessage());
+            case NONODE -> new Refusal(NOT_FOUND, "Znode " + path + " does not exist.", error);
+            case NOTEMPTY -> new Refusal(REFUSED, "Znode " + path + " has children: add --recursive.", error);
+            case NOAUTH ->
+                new Refusal(
+                        PERMISSION_DENIED,
+                        "Permission denied for " + path + ", by the user's roles or by an ACL.",
+                        error);
+            case QUOTAEXCEEDED -> new Refusal(REFUSED, "ZooKeeper's memory or a node's disk is full.", error);
+            case CONNECTIONLOSS, SESSIONEXPIRED -> new Refusal(UNKNOWN_OUTCOME, Tasks.messageOf(error), error);
+            default -> new Refusal(REFUSED, Tasks.messageOf(error), error);
         };
     }
 
@@ -78,7 +89,10 @@ record LocalClient(Clients clients) {
 
     ZkApi.Znode execute(ServerApi.Execution execution) throws InterruptedException {
         ZkApi.Operation operation = execution.operation();
-        String path = operation.path();
+        String path = Refusal.unlessValid("path", () -> {
+            PathUtils.validatePath(operation.path());
+            return operation.path();
+        });
         return as(RemoteAccess.decode(execution.caller()), client -> {
             switch (operation.verb()) {
                 case GET -> {
