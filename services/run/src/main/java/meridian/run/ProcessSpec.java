@@ -40,21 +40,33 @@ public record ProcessSpec(
         TARGET
     }
 
-    /** @param check a path, {@code tcp} or {@code none} */
-    public record Health(String check) {
+    /**
+     * @param check a path, {@code tcp} or {@code none}
+     * @param interval between the checks of an instance that has started
+     */
+    public record Health(String check, Duration interval) {
+        /** The default, and the minimum. */
+        private static final Duration INTERVAL = Duration.ofSeconds(1);
+
         private static final Kind<String> CHECK =
                 Kinds.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
 
         private static Health read(Fields fields, Role role) {
             if (role == Role.JOB) {
-                return new Health("none");
+                return new Health("none", INTERVAL);
             }
             String check = fields.value(
                     "health",
                     CHECK,
                     "tcp",
                     "The health check. With none an instance needs no port, and is not registered.");
-            return new Health(check);
+            Duration interval = INTERVAL;
+            if (role == Role.SERVICE) {
+                interval = fields.value("health-interval", Kinds.PERIOD, "1s", "The time between its health checks.");
+                fields.check(
+                        interval.compareTo(INTERVAL) >= 0, "health-interval", "health-interval must be at least 1s");
+            }
+            return new Health(check, interval.truncatedTo(ChronoUnit.MILLIS));
         }
 
         public boolean isHttp() {
@@ -164,6 +176,7 @@ public record ProcessSpec(
      * A template as JSON. Nodes of version 1.0.0 read and write it too, so it stays flat, and a new field is nullable.
      *
      * @param directory only that of a {@link PlainProcess} is used
+     * @param healthIntervalMillis null for the default
      * @param sandbox null for the defaults
      * @param origin null for a {@link PlainProcess}
      */
@@ -174,6 +187,7 @@ public record ProcessSpec(
             @Nullable String account,
             String service,
             String health,
+            @Nullable Long healthIntervalMillis,
             long memoryBytes,
             long startTimeoutMillis,
             long drainTimeoutMillis,
@@ -189,6 +203,7 @@ public record ProcessSpec(
                     template.account(),
                     template.service(),
                     spec.health.check,
+                    spec.health.interval.toMillis(),
                     spec.limits.memoryBytes,
                     spec.timeouts.start.toMillis(),
                     spec.timeouts.drain.toMillis(),
@@ -201,7 +216,9 @@ public record ProcessSpec(
             ProcessSpec spec = new ProcessSpec(
                     command,
                     env,
-                    new Health(health),
+                    new Health(
+                            health,
+                            healthIntervalMillis == null ? Health.INTERVAL : Duration.ofMillis(healthIntervalMillis)),
                     new Limits(memoryBytes, Objects.requireNonNullElse(sandbox, Allowance.DEFAULT)),
                     new Timeouts(
                             Duration.ofMillis(startTimeoutMillis),

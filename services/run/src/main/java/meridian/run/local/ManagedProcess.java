@@ -213,6 +213,7 @@ final class ManagedProcess implements Supervisor.Program {
         private final Process process;
         private int passed;
         private int failed;
+        private long checkedNanos;
         private long cpuNanos = -1;
         private long sampled;
         private @Nullable Double cpuPercent;
@@ -245,6 +246,7 @@ final class ManagedProcess implements Supervisor.Program {
         }
 
         private Optional<String> check() {
+            checkedNanos = ticker.nanos();
             if (!spec.listens()) {
                 return Optional.empty();
             }
@@ -270,6 +272,10 @@ final class ManagedProcess implements Supervisor.Program {
         @Override
         public boolean poll() {
             Refusal.unless(launch.orElseThrow().hasValidCredentials(), REFUSED, "it needs new credentials");
+            // The polls stay frequent, since the credentials must not wait for a long interval.
+            if (ticker.since(checkedNanos).compareTo(spec.health().interval()) < 0) {
+                return true;
+            }
             Optional<String> failure = check();
             failed = failure.isPresent() ? failed + 1 : 0;
             if (failed == RESTART_CHECKS) {

@@ -4,11 +4,14 @@ import static meridian.testkit.Await.await;
 import static meridian.testkit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import meridian.base.Machine;
 import meridian.cluster.SystemState;
 import meridian.component.Component;
 import meridian.component.NodeContext;
@@ -150,6 +153,29 @@ class LocalRuntimeTest {
                 "no database",
                 () -> runtime.logs()
                         .showLastLine(name, seen.instances().getFirst().id()));
+        delete(name);
+    }
+
+    @Test
+    void health_checks_are_at_least_their_interval_apart() throws IOException {
+        GroupName name = named("web");
+        InstanceGroup group =
+                runtime.instances(name, InstanceSet.of("eu", shell("exec sleep 600", "health-interval: 3s")));
+        int port = scaleUntil(group, 1, seen -> seen.instances().stream().anyMatch(each -> each.pid() > 0))
+                .instances()
+                .getFirst()
+                .port();
+        long begun = Machine.ticker().nanos();
+
+        // The test listens in the instance's place. The first check ends its start, and two more follow.
+        try (ServerSocket instance = new ServerSocket(port)) {
+            instance.setSoTimeout(60_000);
+            for (int i = 0; i < 3; i++) {
+                instance.accept().close();
+            }
+        }
+
+        assertThat(Machine.ticker().since(begun)).isGreaterThan(Duration.ofSeconds(5));
         delete(name);
     }
 
