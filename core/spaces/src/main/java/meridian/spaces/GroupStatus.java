@@ -41,7 +41,7 @@ public record GroupStatus(
     public record Paxos(long epoch, boolean joint) {}
 
     /** Describes a Raft group. */
-    static GroupStatus of(String home, String leader, List<Replica> replicas, List<String> wanted) {
+    public static GroupStatus of(String home, String leader, List<Replica> replicas, List<String> wanted) {
         return new GroupStatus(
                 home,
                 leader,
@@ -153,7 +153,7 @@ public record GroupStatus(
     }
 
     /** Returns the state of a shard, such as {@code moving from n1 to n4}; empty if nothing is wrong or in progress. */
-    String activity(boolean splitting, boolean merging) {
+    public String activity(boolean splitting, boolean merging) {
         String move = Stream.concat(step("from", nodes(_ -> true), wanted), step("to", wanted, nodes(Replica::voter)))
                 .collect(Collectors.joining(" "));
         return Stream.of(

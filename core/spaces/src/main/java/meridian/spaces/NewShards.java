@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
 
 /** Finds the shards that a split or a merge has just created. It is no fault that their replicas are still starting. */
 final class NewShards {

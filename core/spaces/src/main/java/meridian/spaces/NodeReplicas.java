@@ -5,6 +5,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.component.NodeContext;
 import meridian.server.Tasks;
+import meridian.spaces.backup.ShardLoader;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
+import meridian.spaces.catalogue.Space;
+import meridian.spaces.paxos.PaxosSpace;
+import meridian.spaces.repair.ReplicaRepair;
+import meridian.spaces.replica.GroupContext;
+import meridian.spaces.replica.OpenSpace;
+import meridian.spaces.replica.RaftSpace;
+import meridian.spaces.replica.RatisReplica;
+import meridian.spaces.replica.Replica;
+import meridian.spaces.replica.Replicas;
+import meridian.spaces.replica.SpaceFolder;
 import meridian.store.state.StoreMachine;
 
 /** The replicas in this node's data folder. */

@@ -13,6 +13,11 @@ import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.net.Service;
 import meridian.raft.Member;
+import meridian.spaces.health.Census;
+import meridian.spaces.health.DiskUsage;
+import meridian.spaces.health.NodeState;
+import meridian.spaces.health.Reports;
+import meridian.spaces.replica.GroupHost;
 
 /** Carries the {@link Reports} and the {@link Census} between real nodes. */
 final class ProgressRpc implements Census, Reports.Peers {

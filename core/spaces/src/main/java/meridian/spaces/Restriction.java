@@ -15,11 +15,11 @@ import meridian.cluster.ResourceId;
  * @param resource the id of the space itself, or of a resource whose content is in the range
  */
 public record Restriction(ResourceId resource, KeyRange range, List<String> regions) {
-    Residency residency() {
+    public Residency residency() {
         return Residency.in(regions);
     }
 
-    boolean covers(KeyRange keys) {
+    public boolean covers(KeyRange keys) {
         return range.intersect(keys).equals(keys);
     }
 
@@ -28,20 +28,20 @@ public record Restriction(ResourceId resource, KeyRange range, List<String> regi
     }
 
     /** Returns the keys at which shards must begin. */
-    Stream<Bytes> bounds() {
+    public Stream<Bytes> bounds() {
         return Stream.of(range.start(), range.end()).filter(key -> !key.isEmpty());
     }
 
     /** Returns whether the key is restricted content. No shard should begin there, since all nodes store the first keys of the shards. */
-    boolean protects(Bytes key) {
+    public boolean protects(Bytes key) {
         return !regions.isEmpty() && range.contains(key) && !range.start().equals(key);
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.text(resource.toString()).bytes(range.start()).bytes(range.end()).list(regions, out::text);
     }
 
-    static Restriction read(ByteReader in) {
+    public static Restriction read(ByteReader in) {
         return new Restriction(ResourceId.parse(in.text()), new KeyRange(in.bytes(), in.bytes()), in.list(in::text));
     }
 }

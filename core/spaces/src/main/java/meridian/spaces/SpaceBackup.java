@@ -29,6 +29,11 @@ import meridian.paxos.Content;
 import meridian.paxos.Proposer;
 import meridian.raft.StateMachine;
 import meridian.server.Refusal;
+import meridian.spaces.backup.Checkpoints;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
+import meridian.spaces.catalogue.Space;
+import meridian.spaces.catalogue.SystemGroup;
 import meridian.store.Registers;
 import meridian.store.rocks.RocksRegisters;
 import meridian.store.rocks.SnapshotArchive;
@@ -40,15 +45,15 @@ import meridian.store.state.StoreMachine;
  * group is a revision and the files of a checkpoint. The default space also has the whole catalogue.
  *
  * <p>The restore of a cluster turns them into files of those names. A restored node keeps these until its cluster has recreated the
- * spaces under their old numbers. A group that only some nodes have is a section, and its file is empty: see {@link ShardLoader}.
+ * spaces under their old numbers. A group that only some nodes have is a section, and its file is empty: see {@code ShardLoader}.
  */
 public final class SpaceBackup {
     public static final String KIND = "space";
     public static final String DEFAULT = "default.snapshot";
     private static final String CATALOGUE = "catalogue";
-    static final String SNAPSHOT = ".snapshot";
-    static final String REGISTERS = ".registers";
-    static final String STORE = "store";
+    public static final String SNAPSHOT = ".snapshot";
+    public static final String REGISTERS = ".registers";
+    public static final String STORE = "store";
     private static final String PLACED = "restored";
     private static final StorageConfig MEMORY = new StorageConfig(8 << 20, 8 << 20, 1 << 20, 1);
     private static final int READS_AT_ONCE = 16;
@@ -56,7 +61,7 @@ public final class SpaceBackup {
 
     private SpaceBackup() {}
 
-    static String name(Space space, int group) {
+    public static String name(Space space, int group) {
         return "space-" + group + (space.paxos().isPresent() ? REGISTERS : SNAPSHOT);
     }
 
@@ -64,13 +69,13 @@ public final class SpaceBackup {
         return StoreMachine.open(folder, MEMORY.with(encryption), disk);
     }
 
-    static void write(String name, BackupSource.Records out, Consumer<Consumer<byte[]>> rows) {
+    public static void write(String name, BackupSource.Records out, Consumer<Consumer<byte[]>> rows) {
         out.write(Bytes.utf8(name).array());
         rows.accept(out::write);
         out.writeEmpty();
     }
 
-    static void write(Catalogue catalogue, BackupSource.Records out, Randomness randomness) {
+    public static void write(Catalogue catalogue, BackupSource.Records out, Randomness randomness) {
         write(
                 CATALOGUE,
                 out,
@@ -81,7 +86,7 @@ public final class SpaceBackup {
     }
 
     /** Writes a group's name, and then the records that {@link #open} reads. */
-    static void write(
+    public static void write(
             String name,
             long revision,
             List<BackupSource.Part> files,
@@ -106,7 +111,7 @@ public final class SpaceBackup {
      * Returns the state of the next group as of the backup's revision. It is in the subfolder {@link #STORE} of the scratch folder.
      * Its rows are rewritten only if the data key changes.
      */
-    static StoreMachine open(Iterator<byte[]> records, Path scratch, Encryption from, Encryption to, Disk disk) {
+    public static StoreMachine open(Iterator<byte[]> records, Path scratch, Encryption from, Encryption to, Disk disk) {
         disk.delete(scratch);
         disk.createPrivateFolder(scratch);
         Path files = scratch.resolve("checkpoint");
@@ -145,7 +150,7 @@ public final class SpaceBackup {
     }
 
     /** Writes each key's value from a quorum read. */
-    static void write(Registers registers, Consumer<byte[]> out) {
+    public static void write(Registers registers, Consumer<byte[]> out) {
         for (Optional<KeyRange> rest = Optional.of(KeyRange.from(Bytes.EMPTY)); rest.isPresent(); ) {
             Proposer.Page page = await(registers.list(rest.get()));
             page.keys().stream()
@@ -225,7 +230,7 @@ public final class SpaceBackup {
     }
 
     /** Converts such a file to a node's local state of the space. Throws on failure. */
-    static void load(Path file, Path folder, Encryption encryption, Disk disk) {
+    public static void load(Path file, Path folder, Encryption encryption, Disk disk) {
         if (file.toString().endsWith(SNAPSHOT)) {
             try (StoreMachine machine = openScratch(folder.resolve(STORE), encryption, disk)) {
                 new SnapshotArchive(disk).extract(file, folder.resolve("extracted"));
@@ -280,7 +285,7 @@ public final class SpaceBackup {
     }
 
     /** The file's path on a restored node. */
-    static Path placed(Space space, Group group, NodeContext node) {
+    public static Path placed(Space space, Group group, NodeContext node) {
         return placed(node.folder()).resolve(name(space, group.number()));
     }
 
@@ -302,7 +307,7 @@ public final class SpaceBackup {
     }
 
     /** The spaces that this restored cluster has yet to create. */
-    static Optional<Catalogue> pending(Catalogue current, NodeContext node) {
+    public static Optional<Catalogue> pending(Catalogue current, NodeContext node) {
         Disk disk = node.environment().disk();
         return Optional.of(placed(node.folder()).resolve(CATALOGUE))
                 .filter(file -> current.lastNumber() == 0 && disk.exists(file))

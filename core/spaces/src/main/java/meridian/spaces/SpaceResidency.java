@@ -19,10 +19,18 @@ import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.server.Tasks;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
+import meridian.spaces.catalogue.Space;
+import meridian.spaces.health.SpaceHealth;
+import meridian.spaces.replica.GroupContext;
+import meridian.spaces.replica.GroupHost;
+import meridian.spaces.replica.RaftSpace;
+import meridian.spaces.replica.SpaceFolder;
 import meridian.store.Reply;
 
-/** Copies residencies into the catalogue, from which the {@link Placer} moves the replicas, and erases what a split has left in other shards. */
-final class SpaceResidency {
+/** Copies residencies into the catalogue, from which the {@code Placer} moves the replicas, and erases what a split has left in other shards. */
+public final class SpaceResidency {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final NodeContext node;
@@ -54,7 +62,7 @@ final class SpaceResidency {
         });
     }
 
-    static Restriction restriction(String space, Residency residency) {
+    public static Restriction restriction(String space, Residency residency) {
         return new Restriction(SpaceKind.KIND.id(space), KeyRange.ALL, residency.regions());
     }
 

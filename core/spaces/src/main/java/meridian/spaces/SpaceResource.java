@@ -27,6 +27,11 @@ import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.server.Refusal;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
+import meridian.spaces.catalogue.Space;
+import meridian.spaces.catalogue.SystemGroup;
+import meridian.spaces.placement.CatalogueChanges;
 import meridian.store.Reply;
 
 /** Serves {@link SpaceKind}. Users see the spaces in which they have a grant, and only root changes them. */

@@ -46,7 +46,7 @@ public record SpaceStatus(
             boolean splitting,
             String activity,
             GroupStatus group) {
-        static String describe(KeyRange range) {
+        public static String describe(KeyRange range) {
             return range.equals(KeyRange.ALL)
                     ? "all keys"
                     : "[" + describe(range.start()) + ", " + describe(range.end()) + ")";

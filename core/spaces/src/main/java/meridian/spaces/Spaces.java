@@ -10,6 +10,7 @@ import meridian.base.NodeId;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.spaces.catalogue.Space;
 import meridian.store.Reply;
 import meridian.store.Store;
 

@@ -8,6 +8,7 @@ import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
+import meridian.spaces.catalogue.Space;
 import meridian.spaces.command.SpaceCommand;
 
 /** Offers {@link Spaces}, and keeps the leader of each group at home. */

@@ -18,6 +18,10 @@ import meridian.component.Problem;
 import meridian.paxos.AcceptorId;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
+import meridian.spaces.catalogue.Group;
+import meridian.spaces.catalogue.Space;
+import meridian.spaces.health.SpaceHealth;
+import meridian.spaces.replica.GroupHost;
 import meridian.store.shard.GroupReport;
 
 /**

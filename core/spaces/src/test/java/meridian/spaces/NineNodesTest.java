@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.spaces.catalogue.SystemVoters;
 import meridian.store.RangeQuery;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;

@@ -13,6 +13,8 @@ import meridian.cluster.Survival;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.spaces.RegionsWorld.Served;
 import meridian.spaces.SpacesScenarios.Mistake;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.placement.CatalogueChanges;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;

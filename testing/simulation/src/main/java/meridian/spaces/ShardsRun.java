@@ -21,6 +21,8 @@ import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Replicator;
+import meridian.spaces.catalogue.Catalogue;
+import meridian.spaces.catalogue.Group;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreConfig;
