@@ -124,7 +124,7 @@ final class Broker implements AutoCloseable {
             int voters,
             List<String> missingTopics) {
         static final Load UNKNOWN =
-                new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0, 0, List.of());
+                new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, BrokerMap.REPLICAS_MAX, 0, 0, List.of());
     }
 
     /**
@@ -385,7 +385,7 @@ final class Broker implements AutoCloseable {
                 .flatMap(topic -> topic.partitions().values().stream())
                 .mapToInt(partition -> partition.replicas.length)
                 .min()
-                .orElse(ReplicationFactor.MAX);
+                .orElse(BrokerMap.REPLICAS_MAX);
     }
 
     /** Kafka has no way to change this setting without a restart. */

@@ -113,7 +113,7 @@ public final class BrokerMain implements BrokerContext {
                 launch.brokers().startingWith(launch.node()),
                 guard,
                 Optional.of(links).filter(_ -> launch.shapingAllowed()));
-        new SpareCopy(Machine.disk(), folder.resolve(KafkaService.FORMATTED)).keep();
+        new SpareCopy(Machine.disk(), folder.resolve(BrokerSettings.FORMATTED)).keep();
         if (mark != null) {
             started.compareLogs();
         }

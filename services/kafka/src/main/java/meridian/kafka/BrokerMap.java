@@ -20,6 +20,8 @@ import meridian.base.Address;
  * @param brokers by node name
  */
 record BrokerMap(String id, String secret, boolean founded, SortedMap<String, Entry> brokers) {
+    static final int REPLICAS_MAX = 3;
+
     /** Five controllers tolerate two failures. More would only enlarge the quorum. */
     static final int CONTROLLERS_MAX = 5;
 
@@ -123,7 +125,7 @@ record BrokerMap(String id, String secret, boolean founded, SortedMap<String, En
     }
 
     int replicationFactor() {
-        return Math.min(ReplicationFactor.MAX, brokers.size());
+        return Math.min(REPLICAS_MAX, brokers.size());
     }
 
     long controllerCount() {

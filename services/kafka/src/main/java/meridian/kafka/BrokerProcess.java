@@ -40,7 +40,7 @@ final class BrokerProcess implements AutoCloseable {
     BrokerProcess(Process process, NodeContext node, FeedStore feeds, HandshakeSigner signer) {
         this.broker = PipeRpc.to(process);
 
-        this.access = new AccessFeed(broker, node, TopicSource.KIND);
+        this.access = new AccessFeed(broker, node, TopicKind.IN_BACKUPS);
         broker.handle(BrokerApi.READ, feeds::read);
         broker.perform(BrokerApi.DELETE, feeds::delete);
         signer.serve(broker);

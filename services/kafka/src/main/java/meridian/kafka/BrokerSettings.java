@@ -20,6 +20,9 @@ import meridian.server.TlsFiles;
 
 /** Kafka configuration of one broker: safe, small, and authorized by Meridian. */
 final class BrokerSettings {
+    /** Kafka writes this file when it formats a folder. */
+    static final String FORMATTED = "meta.properties";
+
     static final String CLIENTS = "CLIENTS";
     static final String LOGINS = "LOGINS";
     static final String BROKERS = "BROKERS";

@@ -168,7 +168,7 @@ final class Decommission {
                 Refusal.unless(
                         !residency.restricts()
                                 || moving.contains(partition)
-                                || others >= Math.min(info.replicas().size(), ReplicationFactor.MAX)
+                                || others >= Math.min(info.replicas().size(), BrokerMap.REPLICAS_MAX)
                                 || names(ClusterMember::draining).contains(node),
                         REFUSED,
                         "No other node in " + residency.describe() + " can take the replicas of topic "

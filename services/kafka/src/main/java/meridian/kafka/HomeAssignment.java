@@ -46,7 +46,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
     public static NewTopic newTopic(Admin admin, String name, int partitions, ResidencyTable residencies) {
         Residency residency = residencies.of(Topics.id(name));
         return residency.restricts()
-                ? new NewTopic(name, within(admin, residency, partitions, ReplicationFactor.MAX))
+                ? new NewTopic(name, within(admin, residency, partitions, BrokerMap.REPLICAS_MAX))
                 : new NewTopic(name, Optional.of(partitions), Optional.empty());
     }
 

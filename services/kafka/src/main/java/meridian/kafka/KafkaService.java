@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaService implements RunningComponent, Supervisor.Program {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaService.class);
-    static final String FORMATTED = "meta.properties";
+
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -107,7 +107,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 node.residencies(),
                 config.port(),
                 used::countDown,
-                () -> running().filter(_ -> !node.restore().isPending(TopicSource.KIND)));
+                () -> running().filter(_ -> !node.restore().isPending(TopicKind.IN_BACKUPS)));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.recovery = new Recovery(node, this::running, this::restart);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
@@ -301,9 +301,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
         launched = started;
         // The node does not write to a folder in which the sandboxed broker can create links.
-        if (started.call(BrokerApi.REPAIR_FILE, folder.resolve(FORMATTED).toString())
+        if (started.call(
+                        BrokerApi.REPAIR_FILE,
+                        folder.resolve(BrokerSettings.FORMATTED).toString())
                 .get()) {
-            node.services().use(DamagedCopies.class).restored("kafka/" + FORMATTED);
+            node.services().use(DamagedCopies.class).restored("kafka/" + BrokerSettings.FORMATTED);
         }
         boolean isFormatted = isFormatted(brokers);
         BrokerApi.Launch launch = new BrokerApi.Launch(
@@ -364,7 +366,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     private boolean isFormatted(BrokerMap brokers) {
-        if (!node.environment().disk().exists(folder.resolve(FORMATTED))) {
+        if (!node.environment().disk().exists(folder.resolve(BrokerSettings.FORMATTED))) {
             return false;
         }
         if (!folderProperty("cluster.id").equals(brokers.id())) {
@@ -374,7 +376,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     private String folderProperty(String name) {
-        return new String(node.environment().disk().read(folder.resolve(FORMATTED)), StandardCharsets.ISO_8859_1)
+        return new String(
+                        node.environment().disk().read(folder.resolve(BrokerSettings.FORMATTED)),
+                        StandardCharsets.ISO_8859_1)
                 .lines()
                 .filter(line -> line.startsWith(name + "="))
                 .map(line -> line.substring(name.length() + 1))

@@ -112,7 +112,7 @@ final class LocalTopics implements Topics, AutoCloseable {
         Residency residency = residencies.of(Topics.id(topic));
         int before = residency.restricts() ? partitions(topic).size() : 0;
         await(admin().createPartitions(Map.of(
-                        topic, HomeAssignment.growth(admin(), residency, before, partitions, ReplicationFactor.MAX)))
+                        topic, HomeAssignment.growth(admin(), residency, before, partitions, BrokerMap.REPLICAS_MAX)))
                 .all());
     }
 

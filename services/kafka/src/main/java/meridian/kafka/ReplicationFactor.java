@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Only then is {@code min.insync.replicas} raised, which would otherwise refuse writes during the copying.
  */
 public final class ReplicationFactor {
-    static final int MAX = 3;
+
     static final String KEY = "replication";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationFactor.class);
@@ -85,7 +85,7 @@ public final class ReplicationFactor {
                         .filter(BrokerMap.Entry::founder)
                         .count(),
                 1,
-                MAX);
+                BrokerMap.REPLICAS_MAX);
         return row.get().orElse(new Goal(founders, founders, true));
     }
 

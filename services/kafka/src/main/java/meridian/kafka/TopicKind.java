@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Status> {
     public static final TopicKind KIND = new TopicKind();
 
+    /** The kind of a topic among the items of a backup. */
+    static final String IN_BACKUPS = "topic";
+
     public static final ApiCall<Search, Messages> MESSAGES = new ApiCall<>(
             "GET topics/{name}/messages",
             "Returns up to 100 committed messages of a topic, the newest first.",

@@ -45,7 +45,7 @@ record TopicResidency(NodeContext node, Map<String, Object> connection, Decommis
                                             && table.of(Topics.id(each.topic())).allows(broker.getValue())));
             ReassignmentPlan plan = new ReassignmentPlan(targets, replicas, table);
             Map<TopicPartition, List<Integer>> planned = plan.raised(
-                    ReplicationFactor.MAX,
+                    BrokerMap.REPLICAS_MAX,
                     (topic, _) -> InternalTopics.contains(topic)
                             && table.find(Topics.id(topic)).isPresent());
             planned.putAll(plan.intoResidencies(known));

@@ -367,7 +367,7 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
         if (total > before) {
             NewPartitions added = replicas.map(all -> NewPartitions.increaseTo(
                             total, List.copyOf(all.tailMap(before).values())))
-                    .orElseGet(() -> HomeAssignment.growth(kafka, residency, before, total, ReplicationFactor.MAX));
+                    .orElseGet(() -> HomeAssignment.growth(kafka, residency, before, total, BrokerMap.REPLICAS_MAX));
             LocalTopics.await(kafka.createPartitions(Map.of(name, added)).all());
         }
         if (moves) {

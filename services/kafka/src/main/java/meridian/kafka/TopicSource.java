@@ -51,7 +51,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Topics in backups: a description, and then each partition's committed messages and an empty record. */
 final class TopicSource implements BackupSource {
-    static final String KIND = "topic";
+
     private static final Rpc.Codec<Description> JSON = Rpc.Codec.json(Description.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -105,7 +105,7 @@ final class TopicSource implements BackupSource {
 
     @Override
     public String kind() {
-        return KIND;
+        return TopicKind.IN_BACKUPS;
     }
 
     @Override
