@@ -540,7 +540,7 @@ final class ArchitectureRules {
                     "meridian.command..",
                     "meridian.zookeeper.process..")))
             .and(not(resideInAPackage("meridian..command..").and(not(resideInAPackage("meridian.cache..")))))
-            .and(not(named("meridian.kafka.BrokerMain")));
+            .and(not(named("meridian.kafka.broker.BrokerMain")));
 
     /** {@code Tasks} decides what an exception does. {@code NodeProcess} starts the threads that stop the node. */
     static final ArchRule WORK_STARTS_THROUGH_TASKS = noClasses()

@@ -16,6 +16,8 @@ import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import meridian.cluster.VoterPlacement;
 import meridian.component.Topics;
+import meridian.kafka.membership.BrokerMap;
+import meridian.kafka.membership.Rack;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -27,14 +29,15 @@ public record HomeAssignment(String home, List<Node> brokers) {
     private static final Duration BROKERS_TIMEOUT = Duration.ofMinutes(2);
 
     /** Returns the running brokers that a residency allows. */
-    static List<Node> brokers(Admin admin, Residency residency) {
+    public static List<Node> brokers(Admin admin, Residency residency) {
         return LocalTopics.await(admin.describeCluster().nodes()).stream()
                 .filter(broker -> residency.allows(Rack.siteOf(broker)))
                 .toList();
     }
 
     /** Returns the brokers of each partition of a topic that has a residency but no home, with at most this many replicas. */
-    static SortedMap<Integer, List<Integer>> within(Admin admin, Residency residency, int partitions, int replicas) {
+    public static SortedMap<Integer, List<Integer>> within(
+            Admin admin, Residency residency, int partitions, int replicas) {
         Poll.until(BROKERS_TIMEOUT, () -> !brokers(admin, residency).isEmpty());
         List<Node> allowed = brokers(admin, residency);
         Refusal.unless(!allowed.isEmpty(), REFUSED, "No broker is running in " + residency.describe() + ".");
@@ -51,7 +54,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
     }
 
     /** Returns the request for further partitions of a topic without a home. */
-    static NewPartitions growth(Admin admin, Residency residency, int before, int total, int replicas) {
+    public static NewPartitions growth(Admin admin, Residency residency, int before, int total, int replicas) {
         return residency.restricts()
                 ? NewPartitions.increaseTo(
                         total,
@@ -62,7 +65,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
     }
 
     /** The brokers of each partition. At the first use of Kafka, waits for those that are still starting. */
-    static SortedMap<Integer, List<Integer>> assign(Admin admin, VoterPlacement placement, int partitions) {
+    public static SortedMap<Integer, List<Integer>> assign(Admin admin, VoterPlacement placement, int partitions) {
         List<Node> brokers = new ArrayList<>();
         boolean enough = Poll.until(BROKERS_TIMEOUT, () -> {
             brokers.clear();
@@ -86,7 +89,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
      *
      * @param regions of the replicas of each existing partition
      */
-    static Optional<HomeAssignment> like(List<List<String>> regions, List<Node> brokers) {
+    public static Optional<HomeAssignment> like(List<List<String>> regions, List<Node> brokers) {
         String home = regions.getFirst().getFirst();
         HomeAssignment spread = new HomeAssignment(home, brokers);
         return Optional.of(regions.stream().flatMap(List::stream).allMatch(home::equals) ? spread.onlyAtHome() : spread)
@@ -101,7 +104,7 @@ public record HomeAssignment(String home, List<Node> brokers) {
                         .toList());
     }
 
-    SortedMap<Integer, List<Integer>> replicas(int partitions, int replicas) {
+    public SortedMap<Integer, List<Integer>> replicas(int partitions, int replicas) {
         List<Site> sites = brokers.stream().map(Rack::siteOf).toList();
         List<Site> atHome =
                 sites.stream().filter(site -> site.region().equals(home)).toList();

@@ -24,6 +24,8 @@ import meridian.base.Poll;
 import meridian.cluster.Residencies;
 import meridian.cluster.Residency;
 import meridian.component.Topics;
+import meridian.kafka.broker.BrokerApi;
+import meridian.kafka.membership.BrokerMap;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -48,7 +50,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Topics} over the inter-broker port. Its clients are created at their first use. */
-final class LocalTopics implements Topics, AutoCloseable {
+public final class LocalTopics implements Topics, AutoCloseable {
     private static final int START_POLLS = 600;
     private static final Duration FIRST_START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -251,11 +253,11 @@ final class LocalTopics implements Topics, AutoCloseable {
         return offsets(admin(), partitions, spec);
     }
 
-    static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
+    public static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
         return offsets(admin, partitions, spec, IsolationLevel.READ_COMMITTED);
     }
 
-    static Map<TopicPartition, Long> offsets(
+    public static Map<TopicPartition, Long> offsets(
             Admin admin, List<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         await(admin.listOffsets(
@@ -318,7 +320,7 @@ final class LocalTopics implements Topics, AutoCloseable {
         return settings;
     }
 
-    static <T extends @Nullable Object> T await(Future<T> request) {
+    public static <T extends @Nullable Object> T await(Future<T> request) {
         try {
             return request.get();
         } catch (InterruptedException e) {

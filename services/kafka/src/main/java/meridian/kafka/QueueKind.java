@@ -28,7 +28,7 @@ public final class QueueKind extends ResourceKind<QueueKind.Spec, ResourceKind.N
     }
 
     /** Returns the topics of its messages, of its delayed messages and of its dead letters. */
-    static List<String> topics(String queue) {
+    public static List<String> topics(String queue) {
         return List.of(queue, queue + DelayRelay.DELAYED, queue + DelayRelay.DEAD);
     }
 

@@ -19,6 +19,10 @@ import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.kafka.broker.BrokerApi;
+import meridian.kafka.broker.BrokerProcess;
+import meridian.kafka.membership.BrokerMap;
+import meridian.kafka.membership.BrokerRegistry;
 import meridian.kafka.repair.Election;
 import meridian.kafka.repair.Election.Leaderless;
 import meridian.kafka.repair.Election.Obstacle;
@@ -35,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * The node's part in the repair of damaged replicas. On the node of Kafka's active controller it asks the other nodes
  * for their logs, and runs the {@link Election}s. Each node records in the store how long its metadata log is.
  */
-final class Recovery {
+public final class Recovery {
     static final String MARKS = "metadata-logs/";
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -90,7 +94,7 @@ final class Recovery {
         return new JsonRow<>(state, MARKS + name, Mark.class);
     }
 
-    static void forget(SystemState state, String name) {
+    public static void forget(SystemState state, String name) {
         state.update(markOf(state, name)::delete);
     }
 

@@ -8,7 +8,18 @@ import java.util.concurrent.ExecutionException;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.component.NodeContext;
+import meridian.kafka.admin.ConsumerLag;
+import meridian.kafka.broker.AdminLease;
+import meridian.kafka.broker.Broker;
+import meridian.kafka.broker.BrokerApi;
+import meridian.kafka.broker.BrokerProcess;
+import meridian.kafka.feed.FeedRegistry;
 import meridian.kafka.feed.Feeds;
+import meridian.kafka.membership.BrokerMap;
+import meridian.kafka.placement.Decommission;
+import meridian.kafka.placement.Rebalance;
+import meridian.kafka.placement.ReplicationFactor;
+import meridian.kafka.placement.TopicResidency;
 import meridian.raft.Role;
 import meridian.server.PipeRpc;
 import meridian.server.Supervisor;
@@ -16,7 +27,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 
 /** A running broker, and the jobs that the node runs beside it. */
-final class RunningBroker implements Supervisor.Instance {
+public final class RunningBroker implements Supervisor.Instance {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Scanning Kafka's thousands of metrics is expensive. */
@@ -137,11 +148,11 @@ final class RunningBroker implements Supervisor.Instance {
         return !closed;
     }
 
-    Map<String, Object> client() {
+    public Map<String, Object> client() {
         return client;
     }
 
-    <Q, R> CompletableFuture<R> call(PipeRpc.Method<Q, R> method, Q request) {
+    public <Q, R> CompletableFuture<R> call(PipeRpc.Method<Q, R> method, Q request) {
         return process.call(method, request);
     }
 

@@ -24,7 +24,7 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
     public static final TopicKind KIND = new TopicKind();
 
     /** The kind of a topic among the items of a backup. */
-    static final String IN_BACKUPS = "topic";
+    public static final String IN_BACKUPS = "topic";
 
     public static final ApiCall<Search, Messages> MESSAGES = new ApiCall<>(
             "GET topics/{name}/messages",
@@ -33,7 +33,7 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
             Messages.class);
 
     /** A topic with one replica keeps it when the cluster grows if it has this setting of its own. */
-    static final Map<String, String> SINGLE_REPLICA = Map.of("min.insync.replicas", "1");
+    public static final Map<String, String> SINGLE_REPLICA = Map.of("min.insync.replicas", "1");
 
     /** Kafka's setting for the number of messages between flushes. */
     private static final String FLUSH = "flush.messages";
@@ -56,7 +56,7 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
         }
 
         /** Returns the settings by which Kafka implements it, apart from the placement. */
-        Map<String, String> allSettings() {
+        public Map<String, String> allSettings() {
             Map<String, String> all = new TreeMap<>(settings);
             if (!fsync) {
                 all.putIfAbsent(FLUSH, NEVER);
@@ -64,7 +64,7 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
             return all;
         }
 
-        VoterPlacement placement() {
+        public VoterPlacement placement() {
             return new VoterPlacement(home, Survival.parse(survive));
         }
     }

@@ -1,7 +1,4 @@
-/**
- * Apache Kafka's own broker and controller in a supervised process. {@link meridian.kafka.Broker} is the only class that starts and stops
- * them.
- */
+/** Apache Kafka's own broker and controller in a supervised process, and what a node runs beside them. */
 @NullMarked
 package meridian.kafka;
 

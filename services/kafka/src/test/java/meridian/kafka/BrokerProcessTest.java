@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.kafka.feed.BrokerKeys;
 import meridian.kafka.feed.Feeds;
 import meridian.spaces.Spaces;
 import meridian.store.feed.FeedStore;

@@ -3,6 +3,7 @@ package meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import meridian.kafka.placement.Decommission;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
