@@ -539,7 +539,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return brokers.isEmpty()
                 ? List.of()
                 : new TopicImpact(brokers.get().names())
-                        .survey(running().orElseThrow().client());
+                        .survey(running().orElseThrow(LocalTopics::notReady).client());
     }
 
     @Override

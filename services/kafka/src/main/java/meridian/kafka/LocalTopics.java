@@ -76,6 +76,7 @@ public final class LocalTopics implements Topics, AutoCloseable {
     private final Supplier<Optional<RunningBroker>> broker;
     private @Nullable Admin admin;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
+    private boolean closed;
 
     LocalTopics(
             Residencies residencies, PortConfig firstPort, Runnable onUse, Supplier<Optional<RunningBroker>> broker) {
@@ -304,6 +305,7 @@ public final class LocalTopics implements Topics, AutoCloseable {
     }
 
     private synchronized KafkaProducer<byte[], byte[]> producer() {
+        Refusal.unless(!closed, UNAVAILABLE, "The node is stopping.");
         if (producer == null) {
             producer = new KafkaProducer<>(settings(PRODUCER), new ByteArraySerializer(), new ByteArraySerializer());
         }
@@ -311,7 +313,11 @@ public final class LocalTopics implements Topics, AutoCloseable {
     }
 
     private RunningBroker running() {
-        return broker.get().orElseThrow(() -> new Refusal(UNAVAILABLE, "The Kafka broker of this node is not ready."));
+        return broker.get().orElseThrow(LocalTopics::notReady);
+    }
+
+    public static Refusal notReady() {
+        return new Refusal(UNAVAILABLE, "The Kafka broker of this node is not ready.");
     }
 
     private Map<String, Object> settings(Map<String, Object> more) {
@@ -339,6 +345,7 @@ public final class LocalTopics implements Topics, AutoCloseable {
 
     @Override
     public synchronized void close() {
+        closed = true;
         Optional.ofNullable(admin).ifPresent(open -> open.close(Duration.ZERO));
         Optional.ofNullable(producer).ifPresent(open -> open.close(Duration.ZERO));
     }

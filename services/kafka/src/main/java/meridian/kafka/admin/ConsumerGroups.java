@@ -149,14 +149,16 @@ public record ConsumerGroups(Supplier<Optional<Admin>> used) {
 
     private GroupApi.Progress[] show(Request request, String group) {
         Map<TopicPartition, Long> positions = committed(request, group);
-        return progress(positions, offsets(used.get().orElseThrow(), positions.keySet(), OffsetSpec.latest()))
+        return progress(
+                        positions,
+                        offsets(used.get().orElseThrow(LocalTopics::notReady), positions.keySet(), OffsetSpec.latest()))
                 .sorted(Comparator.comparing(GroupApi.Progress::topic).thenComparingInt(GroupApi.Progress::partition))
                 .toArray(GroupApi.Progress[]::new);
     }
 
     private int reset(Request request, GroupApi.Reset reset) {
         Set<TopicPartition> partitions = committed(request, reset.name()).keySet();
-        Admin admin = used.get().orElseThrow();
+        Admin admin = used.get().orElseThrow(LocalTopics::notReady);
         Map<TopicPartition, OffsetAndMetadata> moved = new HashMap<>();
         offsets(
                         admin,

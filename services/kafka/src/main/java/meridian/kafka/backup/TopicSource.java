@@ -128,7 +128,7 @@ public final class TopicSource implements BackupSource {
     private RunningBroker running() {
         start.run();
         Poll.until(TIMEOUT, () -> broker.get().isPresent());
-        return broker.get().orElseThrow(() -> new Refusal(UNAVAILABLE, "The Kafka broker of this node is not ready."));
+        return broker.get().orElseThrow(LocalTopics::notReady);
     }
 
     private AdminLease connect() {
