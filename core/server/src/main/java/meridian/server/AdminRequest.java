@@ -107,7 +107,7 @@ public record AdminRequest(
     }
 
     private Map<String, List<String>> parameters() {
-        return Refusal.unlessValid("query", new QueryStringDecoder(query, false)::parameters);
+        return Refusal.unlessValid("parameter", new QueryStringDecoder(query, false)::parameters);
     }
 
     /** Parses the body. An empty one stands for an empty object. */
