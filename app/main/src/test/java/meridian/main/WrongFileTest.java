@@ -128,8 +128,8 @@ class WrongFileTest {
         assertProblems(HEADER + """
                 gateway:
                   listeners:
-                    raw:
-                      protocol: tcp # have no routes # http3 needs
+                    raw: # have no routes # http3 needs
+                      protocol: tcp
                       http3: true
                       address: 127.0.0.1:0
                       colour: red # no such key
@@ -152,8 +152,8 @@ class WrongFileTest {
                     name: copy # its key is its name
                     parallelism: many # is not
                     sources:
-                      a:
-                        columns: {id: int} # exactly one of
+                      a: # exactly one of
+                        columns: {id: int}
                         start: never # is not
                         colour: red # no such key
                     sinks:
