@@ -377,6 +377,14 @@ class ApiTest {
     }
 
     @Test
+    void routes_that_the_gateway_cannot_add_to_the_others_are_invalid() {
+        Response response = send(root, "PUT routes/second", "{'listeners': {'site': {'address': '127.0.0.1:0'}}}");
+
+        assertThat(response.body.path("message").asText()).contains("already has a listener site");
+        assertThat(response.status).isEqualTo(400);
+    }
+
+    @Test
     void a_port_that_is_in_use_is_refused() {
         assertThat(send(root, "PUT spaces/taken", "{'port': " + cluster.port(0, "client") + "}")
                         .body

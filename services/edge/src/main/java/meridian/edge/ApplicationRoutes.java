@@ -18,6 +18,7 @@ import meridian.cluster.StateFollower;
 import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 
@@ -34,7 +35,7 @@ final class ApplicationRoutes {
         this.state = new SystemState(node.group(), "routes");
     }
 
-    /** @throws IllegalArgumentException as {@link GatewayFragment#merge} */
+    /** @throws InvalidConfigException as {@link GatewayFragment#merge} */
     GatewayConfig merge(String base, Map<String, Tree> fragments) {
         return GatewayFragment.merge(YamlText.parseUntrusted(base), fragments, limits, node);
     }

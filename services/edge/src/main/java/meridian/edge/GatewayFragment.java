@@ -11,6 +11,7 @@ import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.Fields;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Tree;
 
 /** The part of a gateway's configuration that an application file contributes. */
@@ -25,7 +26,7 @@ record GatewayFragment(
 
     /**
      * @param fragments by application, or {@link RoutesOfServices#KEY}. Their routes come first, in this order
-     * @throws IllegalArgumentException if one is invalid or exceeds the limits, or two define the same name
+     * @throws InvalidConfigException if one is invalid or exceeds the limits, or two define the same name
      */
     static GatewayConfig merge(Tree base, Map<String, Tree> fragments, StoredLimits limits, NodeContext node) {
         Disk disk = node.environment().disk();

@@ -17,6 +17,7 @@ import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Kinds;
 import meridian.server.config.Tree;
 
@@ -58,7 +59,7 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
                 section.values("buckets", Kinds.TEXT, "The buckets that the routes of `edge.key` may serve."));
     }
 
-    /** @throws IllegalArgumentException if the tree is invalid, or names a path outside the folders */
+    /** @throws InvalidConfigException if the tree is invalid, or names a path outside the folders */
     <T> T read(Tree tree, Disk disk, Fields.Part<T> part) {
         return ConfigFile.readConfined(
                 tree,
@@ -86,7 +87,7 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
 
     /**
      * @param ofApplications only root can apply these, who may read every bucket
-     * @throws IllegalArgumentException if a route serves another bucket
+     * @throws InvalidConfigException if a route serves another bucket
      */
     void requireBuckets(List<RouteConfig> ofKey, List<RouteConfig> ofApplications) {
         Checks checks = new Checks();
@@ -106,7 +107,7 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
      * Every node applies a stored configuration, and does so again at each start, so one that exhausts the heap would stop them all for
      * good.
      *
-     * @throws IllegalArgumentException if it needs too much of this heap
+     * @throws InvalidConfigException if it needs too much of this heap
      */
     static void requireMemory(GatewayConfig config, long heapBytes) {
         long bytes = ROUTE_BYTES * config.routes().size()
@@ -124,9 +125,12 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
                         .sum();
         long max = heapBytes / 100 * HEAP_PERCENT;
         if (bytes > max) {
-            throw new IllegalArgumentException("the configuration needs about " + Formats.bytes(bytes)
-                    + " of memory, and may have " + Formats.bytes(max)
-                    + ": lower clients-max, waiting-max or threads, or give the nodes a larger heap");
+            throw InvalidConfigException.at(
+                    0,
+                    "",
+                    "the configuration needs about " + Formats.bytes(bytes)
+                            + " of memory, and may have " + Formats.bytes(max)
+                            + ": lower clients-max, waiting-max or threads, or give the nodes a larger heap");
         }
     }
 

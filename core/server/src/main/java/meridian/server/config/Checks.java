@@ -2,6 +2,7 @@ package meridian.server.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import meridian.server.config.InvalidConfigException.Problem;
 
 /** Cross-setting validation. Reports all violations at once. */
 public final class Checks {
@@ -24,26 +25,18 @@ public final class Checks {
         return this;
     }
 
-    /** @throws IllegalArgumentException with all problems */
+    /** @throws InvalidConfigException with all problems */
     public void done() {
         if (!problems.isEmpty()) {
-            throw new Violations(problems);
+            throw new InvalidConfigException(
+                    problems.stream().map(text -> new Problem(0, "", text)).toList());
         }
     }
 
     /** Returns the separate problems of a failed check. */
     static List<String> problemsOf(IllegalArgumentException failure) {
-        return failure instanceof Violations all ? all.problems : List.of(String.valueOf(failure.getMessage()));
-    }
-
-    private static final class Violations extends IllegalArgumentException {
-        private static final long serialVersionUID = 1;
-
-        private final transient List<String> problems;
-
-        Violations(List<String> problems) {
-            super(String.join("; ", problems));
-            this.problems = List.copyOf(problems);
-        }
+        return failure instanceof InvalidConfigException all
+                ? all.lines()
+                : List.of(String.valueOf(failure.getMessage()));
     }
 }

@@ -99,7 +99,7 @@ public final class Tree {
 
     private static long untrustedLength(JsonNode json) {
         // Even an empty value needs two characters in a file.
-        long length = 2 + json.asText().length();
+        long length = 2L + json.asText().length();
         for (Map.Entry<String, JsonNode> entry : json.properties()) {
             length += requireShortKey(entry.getKey(), 0).length();
         }
