@@ -341,9 +341,8 @@ public final class BuildStore {
                 .orElseThrow(() -> new Refusal(REFUSED, "its node runs no object storage: see files.startup"));
         objects.catchUp();
         MessageDigest digest = Hashes.sha256();
-        IntFunction<byte[]> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)
-                .map(object -> object.content().read(0, (int) object.size()))
-                .orElseThrow(() -> new IllegalArgumentException("its part " + part + " is missing"));
+        IntFunction<Optional<byte[]>> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)
+                .map(object -> object.content().read(0, (int) object.size()));
         int files;
         try (InputStream in = new DigestInputStream(new PieceInput(readAhead(build.parts(), fetch)), digest)) {
             files = BuildArchive.read(in, into);
@@ -359,15 +358,17 @@ public final class BuildStore {
     }
 
     /** Parts may be in other regions, so several are requested at a time. */
-    private static Iterator<byte[]> readAhead(int count, IntFunction<byte[]> fetch) {
-        Deque<CompletableFuture<byte[]>> ahead = new ArrayDeque<>();
+    private static Iterator<byte[]> readAhead(int count, IntFunction<Optional<byte[]>> fetch) {
+        Deque<CompletableFuture<Optional<byte[]>>> ahead = new ArrayDeque<>();
         return IntStream.range(0, count)
                 .mapToObj(part -> {
                     while (ahead.size() < PARTS_READ_AHEAD && part + ahead.size() < count) {
                         int next = part + ahead.size();
                         ahead.add(Tasks.supply(() -> fetch.apply(next)));
                     }
-                    return ahead.remove().join();
+                    return ahead.remove()
+                            .join()
+                            .orElseThrow(() -> new IllegalArgumentException("its part " + part + " is missing"));
                 })
                 .iterator();
     }
