@@ -8,12 +8,13 @@ import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.cluster.ResidencyTable;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /**
  * Reads and changes the resources of one kind, on a node. {@link ResourceHandler} has authorized the caller with {@link #denial} before
  * it calls another method, and audits the changes.
  *
- * <p>Errors are a {@link Refusal}, or an {@link IllegalArgumentException} with one problem per line.
+ * <p>Errors are a {@link Refusal}, or an {@link InvalidConfigException} with the keys at fault.
  */
 public interface Resource<S, T> {
     /** The kinds of access to a resource, which {@link #denial} authorizes separately. */

@@ -14,6 +14,7 @@ import meridian.node.NodeConfig;
 import meridian.pipeline.PipelineFile;
 import meridian.server.Refusal;
 import meridian.server.config.ConfigFile;
+import meridian.server.config.InvalidConfigException;
 import meridian.testkit.fuzz.FuzzTarget;
 
 /** An input is a YAML file. Its first character says which: of a node, a gateway, a pipeline or an application. */
@@ -31,7 +32,7 @@ class YamlFuzzTest extends FuzzTarget {
                 case 'a' -> readApplication(text.substring(1));
                 default -> {}
             }
-        } catch (IllegalArgumentException | Refusal _) {
+        } catch (InvalidConfigException | Refusal _) {
             // The file is refused with its problems.
         }
     }

@@ -193,7 +193,7 @@ final class ApplyPlan {
         try {
             return Optional.of(
                     change.handler().resource().complete(change.kind().parse(declaration), change.current()));
-        } catch (IllegalArgumentException | Refusal _) {
+        } catch (InvalidConfigException | Refusal _) {
             // The first attempt has reported its problems.
             return Optional.empty();
         }

@@ -48,8 +48,12 @@ final class FileProblems {
                 add(part.inWhole(problem));
                 rejected.add(problems.getLast().path());
             }
-        } catch (IllegalArgumentException | Refusal e) {
-            String.valueOf(e.getMessage()).lines().forEach(message -> add(part, message));
+        } catch (Refusal e) {
+            if (e.code().isTemporary()) {
+                // The file may be right, and the request can be repeated.
+                throw e;
+            }
+            e.getMessage().lines().forEach(message -> add(part, message));
         }
         return Optional.empty();
     }
