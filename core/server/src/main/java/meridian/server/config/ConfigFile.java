@@ -25,7 +25,6 @@ public final class ConfigFile implements Fields {
     public static final int PROBLEMS_MAX = 100;
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
-    private static final Function<String, Optional<String>> NO_VARIABLES = _ -> Optional.empty();
 
     /** Compiled, they take about 10 MiB. */
     private static final int CONFINED_REGEX_SIZE_MAX = 200_000;
@@ -97,7 +96,7 @@ public final class ConfigFile implements Fields {
      * @throws InvalidConfigException with all problems at once
      */
     public static <T> T read(String yaml, Path folder, Part<T> part) {
-        return read(yaml, folder, NO_VARIABLES, part);
+        return read(yaml, folder, _ -> Optional.empty(), part);
     }
 
     /** @param environment the variables; the file's author can read them, so it must be the operator */
@@ -116,7 +115,7 @@ public final class ConfigFile implements Fields {
 
     /** Reads a tree that may be invalid. It throws only if there are too many problems. */
     public static <T> Draft<T> draft(Tree tree, Part<T> part) {
-        return new Reading(tree, Path.of(""), Confinement.NONE, NO_VARIABLES).run(part, List.of());
+        return new Reading(tree, Path.of(""), Confinement.NONE, _ -> Optional.empty()).run(part, List.of());
     }
 
     /**
@@ -128,7 +127,7 @@ public final class ConfigFile implements Fields {
     public static <T> T readConfined(
             Tree tree, Path folder, Function<Path, Optional<String>> pathRefusal, Part<T> part) {
         var _ = requireSmallRegexes(tree, 0);
-        return new Reading(tree, folder, new Confinement(pathRefusal, true), NO_VARIABLES)
+        return new Reading(tree, folder, new Confinement(pathRefusal, true), _ -> Optional.empty())
                 .run(part, List.of())
                 .orThrow();
     }
