@@ -36,6 +36,7 @@ public record EmbeddedFile(Tree settings) {
      * @throws InvalidConfigException if it is too long to be parsed again
      */
     public String text() {
-        return YamlText.requireParsable(YamlText.write(json()));
+        return YamlText.requireParsable(
+                YamlText.write(json()), "these settings, as they are stored with one value per line, are");
     }
 }

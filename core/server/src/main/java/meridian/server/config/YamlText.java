@@ -87,13 +87,17 @@ public final class YamlText {
 
     /** @param duplicates receives the keys that are set again, which are then ignored */
     public static Tree parseUntrusted(String yaml, Consumer<Problem> duplicates) {
-        return new YamlText(yaml, false, duplicates).convertRoot(compose(requireParsable(yaml)));
+        return new YamlText(yaml, false, duplicates).convertRoot(compose(requireParsable(yaml, "the file is")));
     }
 
-    /** Returns the text, unless it is too long for {@link #parseUntrusted}. */
-    public static String requireParsable(String yaml) {
+    /**
+     * Returns the text, unless it is too long for {@link #parseUntrusted}.
+     *
+     * @param subject begins the message, with its verb
+     */
+    public static String requireParsable(String yaml, String subject) {
         if (yaml.length() > Tree.UNTRUSTED_LENGTH_MAX) {
-            throw InvalidConfigException.at(0, "", "the file is larger than 64 KiB");
+            throw InvalidConfigException.at(0, "", subject + " larger than 64 KiB");
         }
         return yaml;
     }
@@ -109,7 +113,8 @@ public final class YamlText {
             return new Composer(new ParserImpl(new StreamReader(yaml), options), ONLY_NULL, options).getSingleNode();
         } catch (MarkedYAMLException e) {
             throw InvalidConfigException.at(line(e.getProblemMark()), "", "this is not YAML: " + e.getProblem());
-        } catch (YAMLException e) {
+        } catch (YAMLException | NumberFormatException e) {
+            // The scanner does not check the range of an escaped character.
             throw InvalidConfigException.at(1, "", "this is not YAML: " + e.getMessage());
         }
     }

@@ -35,6 +35,12 @@ class YamlTextTest {
     }
 
     @Test
+    void an_escape_that_the_library_cannot_convert_is_a_problem_of_the_file() {
+        assertThatThrownBy(() -> YamlText.parseUntrusted("a: \"\\UFFFFFFFF\""))
+                .isInstanceOf(InvalidConfigException.class);
+    }
+
+    @Test
     void what_is_written_is_parsed_to_the_same_tree() {
         Tree tree = YamlText.parse("{a: 1.10, b: 'null', c: ~, d: ' x ', e: [yes, '', \"two\\nlines\"], f: {}}");
 
