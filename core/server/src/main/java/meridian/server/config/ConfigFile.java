@@ -3,11 +3,13 @@ package meridian.server.config;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,16 +45,21 @@ public final class ConfigFile implements Fields {
         static final Confinement NONE = new Confinement(_ -> Optional.empty(), false);
     }
 
-    /** What the readers of all groups share. */
+    /**
+     * What the readers of all groups share.
+     *
+     * @param invalidPaths of the values that were replaced by samples, whose checks mean nothing
+     */
     private record Reading(
             Tree root,
             Path folder,
             Confinement confinement,
             Function<String, Optional<String>> environment,
             List<Problem> problems,
+            Set<String> invalidPaths,
             References references) {
         Reading(Tree root, Path folder, Confinement confinement, Function<String, Optional<String>> environment) {
-            this(root, folder, confinement, environment, new ArrayList<>(), new References());
+            this(root, folder, confinement, environment, new ArrayList<>(), new HashSet<>(), new References());
         }
 
         /** @param found the problems of the text from which the tree was parsed */
@@ -198,13 +205,10 @@ public final class ConfigFile implements Fields {
         Tree node = given.find(name);
         String path = node.pathBelow(reading.root);
         boolean isInvalidAlready = !name.isEmpty()
-                && reading.problems.stream()
-                        .anyMatch(each -> each.path().equals(path)
-                                || (node.isList() && each.path().startsWith(path + ".")));
+                && reading.invalidPaths.stream()
+                        .anyMatch(each -> each.equals(path) || (node.isList() && each.startsWith(path + ".")));
         if (!isInvalidAlready) {
-            // Only a key at the top is the problem's path. Below it, the problem is one of the group.
-            String at = label.isEmpty() ? path : given.pathBelow(reading.root);
-            reading.report(new Problem(node.line(), at, withLabel(label, problem)));
+            reading.report(new Problem(node.line(), path, withLabel(label, problem)));
         }
     }
 
@@ -225,6 +229,7 @@ public final class ConfigFile implements Fields {
 
     private void report(Tree node, String nodeLabel, String message) {
         reading.report(problem(node, nodeLabel, message));
+        reading.invalidPaths.add(node.pathBelow(reading.root));
     }
 
     private Problem problem(Tree node, String nodeLabel, String message) {

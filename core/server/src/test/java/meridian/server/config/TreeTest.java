@@ -57,6 +57,23 @@ class TreeTest {
     }
 
     @Test
+    void each_failed_check_within_a_group_has_the_path_of_its_key() {
+        Draft<Boolean> draft = ConfigFile.draft(
+                FILE.only(Set.of("gateway")).map(each -> each.only(Set.of("version"))),
+                top -> top.group(
+                        "gateway",
+                        gateway -> {
+                            var _ = gateway.optional("version", Kinds.TEXT, "");
+                            gateway.check(false, "version", "it is old");
+                            gateway.check(false, "version", "it is unsafe");
+                            return true;
+                        },
+                        ""));
+
+        assertThat(draft.problems()).extracting(Problem::path).containsExactly("gateway.version", "gateway.version");
+    }
+
+    @Test
     void a_problem_without_a_line_gets_that_of_its_path() {
         assertThat(FILE.get("gateway")
                         .inWhole(Problem.at(0, "version", "is old"))
