@@ -94,7 +94,7 @@ class ApiTest {
                 survive: none
                 spaces: {hush-space: }
                 buckets: {hush-bucket: }
-                gateway: {listeners: {site: {address: "127.0.0.1:0"}}, routes: [{answer: {status: 200}}]}
+                gateway: {listeners: {site: {address: "127.0.0.1:0"}}, routes: {answer: {status: 200}}}
                 """, "apply", "-f", "-");
         commands.done("query saved set hush-query select");
         commands.done("query dashboard set hush-board hush-query");
@@ -442,6 +442,7 @@ class ApiTest {
 
         assertThat(response.status).as(response.body::toString).isEqualTo(200);
         assertThat(response.body.path("spec")).isEqualTo(returned.path("spec"));
+        assertThat(response.body.path("version")).isEqualTo(returned.path("version"));
     }
 
     @Test

@@ -167,7 +167,12 @@ public final class ResourceHandler<S, T> {
         }
         try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
             Change<S> change = plan(request, name, body.spec(), preconditions);
-            return observe(request, name, hasEffect(change) ? execute(request, change) : change.wanted());
+            return observe(
+                    request,
+                    name,
+                    hasEffect(change)
+                            ? execute(request, change)
+                            : change.current().orElseThrow());
         }
     }
 
@@ -313,8 +318,18 @@ public final class ResourceHandler<S, T> {
         return !isSame(change.current(), Optional.of(change.wanted()));
     }
 
+    /** A file may have one value where the API returns a list of one, so texts that differ are compared by the schema. */
     public boolean isSame(Optional<S> one, Optional<S> other) {
-        return one.map(kind::keys).equals(other.map(kind::keys));
+        if (one.isEmpty() || other.isEmpty()) {
+            return one.isEmpty() == other.isEmpty();
+        }
+        JsonNode first = kind.keys(one.get());
+        JsonNode second = kind.keys(other.get());
+        if (first.equals(second)) {
+            return true;
+        }
+        ObjectNode schema = kind.schema();
+        return Specs.typed(first, schema).equals(Specs.typed(second, schema));
     }
 
     /** Executes a change that was planned earlier, and returns when the cluster reports the wanted spec. */
