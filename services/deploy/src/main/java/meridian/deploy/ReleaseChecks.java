@@ -27,6 +27,7 @@ import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.server.config.InvalidConfigException;
+import meridian.store.log.FeatureLevel;
 
 /** Finds the reasons why the cluster cannot run a release, or why its user may not make it. */
 record ReleaseChecks(Parts parts, Request request, String application) {
@@ -47,6 +48,12 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         ProcessRuntime runtime = parts.runtime();
         for (ReleaseProcess process : next.processes().values()) {
             attempt(problems, () -> runtime.requireNoCredentials(process));
+            if (process.spec().needsFinishedUpgrade()
+                    && parts.node().group().featureLevel() < FeatureLevel.NEW_PROCESS_KEYS) {
+                problems.add(
+                        process.service()
+                                + " has a key that older nodes would ignore: upgrade all nodes, and run `meridian upgrade finish`");
+            }
         }
         for (Service service : next.services().values()) {
             attempt(

@@ -65,6 +65,10 @@ public record ProcessSpec(
                 interval = fields.value("health-interval", Kinds.PERIOD, "1s", "The time between its health checks.");
                 fields.check(
                         interval.compareTo(INTERVAL) >= 0, "health-interval", "health-interval must be at least 1s");
+                fields.check(
+                        interval.equals(INTERVAL) || !check.equals("none"),
+                        "health-interval",
+                        "health-interval has no effect with health: none");
             }
             return new Health(check, interval.truncatedTo(ChronoUnit.MILLIS));
         }
@@ -165,6 +169,11 @@ public record ProcessSpec(
 
     public ProcessSpec withCommand(List<String> other) {
         return new ProcessSpec(other, env, health, limits, timeouts);
+    }
+
+    /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
+    public boolean needsFinishedUpgrade() {
+        return !health.interval.equals(Health.INTERVAL);
     }
 
     /** Returns whether it gets a port, and is registered. */

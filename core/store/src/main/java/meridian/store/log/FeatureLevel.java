@@ -25,6 +25,9 @@ public final class FeatureLevel {
     /** Adds the comparison of Kafka's logs after a crash, in which all brokers must take part. */
     public static final int KAFKA_RECOVERY = 4;
 
+    /** Adds the keys of services that version 1.0.0 lacks. No release lies between it and the previous addition. */
+    public static final int NEW_PROCESS_KEYS = KAFKA_RECOVERY;
+
     /** The newest level that this version supports. */
     public static final int NEWEST = KAFKA_RECOVERY;
 

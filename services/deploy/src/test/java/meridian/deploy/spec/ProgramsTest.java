@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import meridian.run.ProcessSpec;
 import meridian.server.Json;
+import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,27 @@ class ProgramsTest {
         assertThat(Json.decode(Json.encode(stored), Programs.class))
                 .isEqualTo(parse(POLICY))
                 .isNotEqualTo(parse("{min: 2}"));
+    }
+
+    @Test
+    void only_a_key_that_older_nodes_would_drop_needs_a_finished_upgrade() {
+        assertThat(service("health-interval: 5s").needsFinishedUpgrade()).isTrue();
+        assertThat(service("health: /").needsFinishedUpgrade()).isFalse();
+    }
+
+    @Test
+    void an_interval_without_a_health_check_is_refused() {
+        assertThatThrownBy(() -> service("health: none, health-interval: 5s")).hasMessageContaining("has no effect");
+    }
+
+    private static ProcessSpec service(String keys) {
+        Tree file = YamlText.parse("services: {web: {command: [app], " + keys + "}}");
+        return Programs.parse("shop", file, List.of("eu"))
+                .processes()
+                .values()
+                .iterator()
+                .next()
+                .spec();
     }
 
     @Test
