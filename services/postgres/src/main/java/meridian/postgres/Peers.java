@@ -23,10 +23,12 @@ import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Installation;
 import meridian.postgres.server.Parameters;
 import meridian.postgres.server.PostgresException;
+import meridian.postgres.server.Primary;
 import meridian.postgres.server.Roles;
 import meridian.postgres.server.Server;
 import meridian.postgres.server.SqlSession;
 import meridian.postgres.verify.Verifier;
+import meridian.server.Refusal;
 
 /** The calls between nodes, with their handlers. All methods block. */
 final class Peers {
@@ -74,11 +76,14 @@ final class Peers {
                 _ -> local.installations().stream().map(Installation::major).toArray(Integer[]::new));
         this.offer = serve("offer", Offer.class, Boolean.class, call -> {
             Instance instance = local.require(call.database);
-            return instance.primary()
-                    .filter(primary -> primary.epoch() == call.epoch
-                            && instance.admission().isPrimaryOf(call.epoch))
-                    .orElseThrow()
-                    .admits(call.position);
+            Optional<Primary> primary = instance.primary();
+            if (primary.isEmpty()
+                    || primary.get().epoch() != call.epoch
+                    || !instance.admission().isPrimaryOf(call.epoch)) {
+                throw new Refusal(
+                        Refusal.Code.UNAVAILABLE, "This node is not the primary of epoch " + call.epoch + ".");
+            }
+            return primary.get().admits(call.position);
         });
         this.check = serve(
                 "check",

@@ -139,7 +139,7 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
     private boolean isRestricted(Space space) {
         boolean restricted = node.residencies().of(Spaces.id(space.name())).restricts();
         if (restricted && space.restrictions().isEmpty()) {
-            throw new IllegalStateException("the residency of space " + space.name() + " is changing");
+            throw new Refusal(UNAVAILABLE, "the residency of space " + space.name() + " is changing");
         }
         return restricted;
     }
@@ -159,7 +159,7 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
 
     private void writePaxos(Space space, BackupSource.Item item) {
         if (!(host.space(space.number()).orElse(null) instanceof PaxosSpace open)) {
-            throw new IllegalStateException("space " + space.name() + " is not open on this node");
+            throw new Refusal(UNAVAILABLE, "space " + space.name() + " is not open on this node");
         }
         SpaceBackup.write(SpaceBackup.name(space, space.number()), item, open::export);
     }
@@ -195,7 +195,7 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
                 .sorted()
                 .map(number -> catalogue
                         .group(number)
-                        .orElseThrow(() -> new IllegalStateException("group " + number + " was retired")))
+                        .orElseThrow(() -> new Refusal(UNAVAILABLE, "group " + number + " was retired")))
                 .gather(Gatherers.mapConcurrent(
                         CHECKPOINTS_PER_NODE * first.nodes().size(), group -> {
                             List<NodeId> nodes = catalogue.spaceOf(group).isEverywhere()
@@ -211,7 +211,7 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
     private Layout.Keyspace keyspace(String name, int number) {
         return Optional.ofNullable(context.router().layout().spaces().get(name))
                 .filter(found -> found.number() == number)
-                .orElseThrow(() -> new IllegalStateException("space " + name + " was deleted"));
+                .orElseThrow(() -> new Refusal(UNAVAILABLE, "space " + name + " was deleted"));
     }
 
     /** Replicas have different files, so all backups prefer the same one. Rendezvous hashing spreads the groups over the nodes. */
@@ -231,13 +231,13 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
                 errors.add(String.valueOf(e.getMessage()));
             }
         }
-        throw new IllegalStateException("no replica of group " + group + " can be read: " + errors);
+        throw new Refusal(UNAVAILABLE, "no replica of group " + group + " can be read: " + errors);
     }
 
     private static <T> T require(CompletableFuture<Reply<T>> request) {
         if (request.join() instanceof Reply.Done<T> done) {
             return done.value();
         }
-        throw new IllegalStateException("a group is unavailable: " + request.join());
+        throw new Refusal(UNAVAILABLE, "a group is unavailable: " + request.join());
     }
 }
