@@ -2,6 +2,7 @@ package meridian.main;
 
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -206,6 +207,12 @@ class ApplyTest {
 
         commands.done("apply " + file("second", ""));
         await(404, () -> Http.get(port, "/other").statusCode());
+
+        // The routes of another application do not keep those of the only listener's application alive.
+        commands.done("apply " + file("second", "gateway: {routes: [{answer: {status: 202}}]}"));
+        commands.done("apply " + file("first", ""));
+        await(true, () -> catchThrowable(() -> Http.get(port, "/first")) != null);
+        commands.done("apply " + file("second", ""));
     }
 
     @Test

@@ -114,6 +114,12 @@ final class StoredGateway implements AutoCloseable {
         }
         Map<String, Tree> parsed = ApplicationRoutes.parse(allowed);
         GatewayConfig config = routes.merge(base(), parsed);
+        if (base.isEmpty() && config.listeners().isEmpty()) {
+            // Keeping the last valid configuration would keep serving the application that had the listener.
+            LOG.info("No application has a listener, so this node runs no gateway");
+            closeGateway();
+            return;
+        }
         context.node()
                 .ifPresent(node -> node.residency().setApplications(GatewayFragment.applicationsByService(parsed)));
         if (gateway == null) {
