@@ -61,13 +61,13 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
+                widths[i] = Math.max(widths[i], Text.width(row.get(i)));
             }
         }
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
-                line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+                line.append(row.get(i)).repeat(' ', widths[i] - Text.width(row.get(i)) + 2);
             }
             out.println(line.toString().stripTrailing());
         }

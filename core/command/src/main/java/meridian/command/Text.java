@@ -14,6 +14,10 @@ public final class Text {
     /** Control characters and bidirectional overrides. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\u2028\\u2029]");
 
+    /** The other wide blocks of Unicode's Annex 11: Hangul, kana, and the punctuation and full-width forms that go with them. */
+    private static final Pattern WIDE = Pattern.compile(
+            "[\\u1100-\\u115f\\u2e80-\\u303e\\u3041-\\u33ff\\uac00-\\ud7a3\\ufe30-\\ufe6f\\uff01-\\uff60\\uffe0-\\uffe6]");
+
     private Text() {}
 
     /**
@@ -26,6 +30,22 @@ public final class Text {
     /** As above, but keeps line breaks. */
     public static String printableLines(String text) {
         return text.lines().map(Text::printable).collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the number of columns that a terminal gives to a text. Chinese, Japanese and Korean characters take two, as do emoji. */
+    public static int width(String text) {
+        return text.codePoints().map(Text::columns).sum();
+    }
+
+    private static int columns(int character) {
+        int type = Character.getType(character);
+        if (type == Character.NON_SPACING_MARK || type == Character.ENCLOSING_MARK) {
+            return 0;
+        }
+        boolean isWide = Character.isIdeographic(character)
+                || Character.isEmojiPresentation(character)
+                || WIDE.matcher(Character.toString(character)).matches();
+        return isWide ? 2 : 1;
     }
 
     public static ByteString bytes(String text) {

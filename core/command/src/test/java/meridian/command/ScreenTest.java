@@ -15,4 +15,17 @@ class ScreenTest {
                 .table(List.of(List.of("NAME", "OF"), List.of("\u001b[2Jci", "\u009b31manna\u202e")));
         assertThat(out.toString().lines()).containsExactly("NAME    OF", "?[2Jci  ?31manna?");
     }
+
+    @Test
+    void a_chinese_character_takes_two_columns() {
+        StringWriter out = new StringWriter();
+        new Screen(new PrintWriter(out), new PrintWriter(new StringWriter()))
+                .table(List.of(
+                        List.of("NAME", "SIZE"),
+                        List.of("订单（一）", "1"),
+                        List.of("𠮷.txt", "2"),
+                        List.of("cafe\u0301", "3")));
+        assertThat(out.toString().lines())
+                .containsExactly("NAME        SIZE", "订单（一）  1", "𠮷.txt      2", "cafe\u0301        3");
+    }
 }
