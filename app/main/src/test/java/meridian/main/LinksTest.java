@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinksTest {
     private static final Path ROOT = Path.of("../..");
     private static final Set<String> SKIPPED = Set.of(".git", "target", "node_modules", "data");
+    private static final String CHINESE = ".zh-CN.md";
     private static final Pattern CODE = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -56,6 +57,27 @@ class LinksTest {
 
         assertThat(Files.readAllLines(ROOT.resolve("docs/tutorials/deploy.md")))
                 .containsSubsequence(application.lines().toList());
+    }
+
+    @Test
+    void a_chinese_page_has_the_commands_and_examples_of_the_english_one() throws IOException {
+        List<Path> translations = pages(ROOT).stream()
+                .filter(page -> page.toString().endsWith(CHINESE))
+                .toList();
+
+        assertThat(translations).hasSizeGreaterThan(2);
+        for (Path page : translations) {
+            Path english = Path.of(page.toString().replace(CHINESE, ".md"));
+            assertThat(codeWithoutComments(page)).as("%s", page).isNotEmpty().isEqualTo(codeWithoutComments(english));
+        }
+    }
+
+    private static List<String> codeWithoutComments(Path page) throws IOException {
+        return CODE.matcher(Files.readString(page))
+                .results()
+                .flatMap(block -> block.group().lines())
+                .map(line -> line.replaceFirst(" +# .*", ""))
+                .toList();
     }
 
     private static List<String> brokenLinks(Path root) throws IOException {
