@@ -38,10 +38,10 @@ class TimeConfigTest {
                         Duration.ZERO,
                         SECOND,
                         OFF.serving()))
-                .hasMessage(
-                        "time.servers: 33 servers are too many: name at most 32; time.sources-min: 34 servers cannot"
-                                + " agree where time.servers names 33; time.bound-max: 0 ms leaves no time that could be known:"
-                                + " raise it");
+                .hasMessage("""
+                        time.servers: 33 servers are too many: name at most 32
+                        time.sources-min: 34 servers cannot agree where time.servers names 33
+                        time.bound-max: 0 ms leaves no time that could be known: raise it""");
     }
 
     @Test
