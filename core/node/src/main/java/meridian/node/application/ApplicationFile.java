@@ -226,7 +226,7 @@ public final class ApplicationFile {
             }
             all.add(declare(key, settings.isGroup() ? settings.without(Set.of("name")) : settings));
         });
-        return all;
+        return List.copyOf(all);
     }
 
     private Tree sections(ResourceKind<?, ?> kind) {
