@@ -2,7 +2,9 @@ package meridian.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,8 +55,10 @@ public final class FreePorts {
 
     private static boolean areFree(int first, int count) {
         for (int port = first; port < first + count; port++) {
-            try (ServerSocket _ = listen(port)) {
-                // It is free.
+            // It does not listen: a child process that is starting just now would keep the port in use for a moment.
+            try (Socket probe = new Socket()) {
+                probe.setReuseAddress(true);
+                probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             } catch (IOException _) {
                 return false;
             }
