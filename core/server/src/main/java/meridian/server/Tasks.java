@@ -1,6 +1,5 @@
 package meridian.server;
 
-import io.netty.handler.codec.DecoderException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -210,14 +209,15 @@ public final class Tasks {
      */
     public static boolean isBug(Throwable error) {
         Throwable cause = error.getCause();
-        if (error instanceof DecoderException && cause instanceof IllegalArgumentException) {
+        // Netty's classes are known only by their names, because a worker's class path lacks them.
+        boolean isOfCodec = error.getClass().getName().startsWith("io.netty.handler.codec.");
+        if (error.getClass().getName().equals("io.netty.handler.codec.DecoderException")
+                && cause instanceof IllegalArgumentException) {
             // This is how Netty's decoders reject their input.
             return false;
         }
         if (cause != null
-                && (error instanceof CompletionException
-                        || error instanceof ExecutionException
-                        || error.getClass().getName().startsWith("io.netty.handler.codec."))) {
+                && (error instanceof CompletionException || error instanceof ExecutionException || isOfCodec)) {
             return isBug(cause);
         }
         return error instanceof Error

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,5 +140,14 @@ class TasksTest {
                 .isEqualTo("IllegalStateException");
         assertThat(Tasks.messageOf(new ExecutionException(new IOException("disk full"))))
                 .isEqualTo("disk full");
+    }
+
+    @Test
+    void it_needs_no_netty_since_the_worker_of_queries_has_none() throws IOException {
+        try (InputStream code = Objects.requireNonNull(Tasks.class.getResourceAsStream("Tasks.class"))) {
+            // A class file names the classes that it links to with slashes.
+            assertThat(new String(code.readAllBytes(), StandardCharsets.ISO_8859_1).contains("io/netty/"))
+                    .isFalse();
+        }
     }
 }
