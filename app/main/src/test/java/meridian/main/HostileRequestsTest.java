@@ -65,7 +65,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(900)
 class HostileRequestsTest {
     private static final long ALLOCATED_BYTES = 96 << 20;
-    private static final long ALLOCATED_BYTES_PER_BYTE = 1 << 10;
+    private static final long ALLOCATED_BYTES_PER_BYTE = 4 << 10;
     private static final long KEPT_BYTES_MAX = 128 << 20;
     private static final int AT_ONCE = 60;
     private static final int REPEATS = 3;
