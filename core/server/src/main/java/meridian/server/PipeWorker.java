@@ -13,7 +13,7 @@ public final class PipeWorker implements AutoCloseable {
     private final CompletableFuture<Refusal> ended = new CompletableFuture<>();
     private final Supervisor supervisor;
 
-    /** What differs between workers. The supervisor's thread calls it, perhaps before the worker's constructor has returned. */
+    /** Starts and checks one kind of worker. The supervisor's thread calls it, perhaps before the worker's constructor has returned. */
     public interface Program {
         /** See {@link Supervisor.Program#command}. */
         List<String> command(Sandbox sandbox);

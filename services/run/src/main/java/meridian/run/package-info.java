@@ -1,4 +1,4 @@
-/** What a process is, and the interface that starts, stops and observes processes. */
+/** Defines a process, and the interface that starts, stops and observes processes. */
 @NullMarked
 package meridian.run;
 

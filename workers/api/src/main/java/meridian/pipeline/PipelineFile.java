@@ -38,7 +38,7 @@ public final class PipelineFile {
         return read(YamlText.parseUntrusted(text));
     }
 
-    /** As {@link #parse}, for a pipeline within an application file or a request. */
+    /** Reads and checks a pipeline that is a part of an application file or a request. */
     public static PipelineFile read(Tree tree) {
         PipelineFile file = new PipelineFile(tree);
         file.validate();

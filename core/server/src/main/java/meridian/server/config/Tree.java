@@ -225,7 +225,7 @@ public final class Tree {
         return found != null ? found : value(position.below(key, line()), Shape.NOTHING, "");
     }
 
-    /** As {@link #get}, for a path such as {@code process.command}. Its keys may contain dots themselves. */
+    /** Returns the node at a path such as {@code process.command}, even if it is absent. A key may contain dots. */
     public Tree find(String path) {
         if (path.isEmpty()) {
             return this;

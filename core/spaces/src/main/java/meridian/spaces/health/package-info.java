@@ -1,4 +1,4 @@
-/** What the nodes report about their replicas, and the fault tolerance that follows from it. */
+/** Collects the nodes' reports about their replicas, and derives the fault tolerance from them. */
 @NullMarked
 package meridian.spaces.health;
 

@@ -46,7 +46,7 @@ public record Target(
         return of(YamlText.parseUntrusted(text));
     }
 
-    /** As {@link #parse}, for a target within an application file or a request. */
+    /** Reads and checks a target that is a part of an application file or a request. */
     public static Target of(Tree file) {
         Draft<Target> draft = ConfigFile.draft(file, Target::read);
         Target target = draft.value();
