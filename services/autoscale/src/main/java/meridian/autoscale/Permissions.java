@@ -31,9 +31,11 @@ final class Permissions {
 
     /** A process can read the node's keys, or the tokens of the other instances. */
     static Optional<String> denial(Authorizer user, Target target) {
-        return Denials.of(user, of(target))
-                .or(() -> Denials.ofOwner(user, "the process driver")
-                        .filter(_ -> target.workload() instanceof Workload.Processes));
+        Optional<String> denial = Denials.of(user, of(target));
+        if (denial.isEmpty() && target.workload() instanceof Workload.Processes) {
+            return Denials.ofOwner(user, "the process driver");
+        }
+        return denial;
     }
 
     static List<Permission> of(Target target) {

@@ -96,7 +96,11 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
         return missing(pipeline, topics, Set.of());
     }
 
-    /** @param pending see {@link FlowApi.Declared} */
+    private Optional<String> spaceError(String space, boolean needsLog, Set<ResourceId> pending) {
+        return pending.contains(ResourceType.SPACE.id(space)) ? Optional.empty() : keys.error(space, needsLog);
+    }
+
+    /** @param pending the resources of the same application file, which may not exist yet */
     Map<String, String> missing(Pipeline pipeline, Set<String> topics, Set<ResourceId> pending) {
         Map<String, String> missing = new LinkedHashMap<>();
         for (Permissions.Need need : Permissions.of(pipeline)) {
@@ -113,9 +117,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
         }
         pipeline.inputs()
                 .forEach((part, read) -> (switch (read) {
-                            case Input.Keys input ->
-                                keys.error(input.space(), true)
-                                        .filter(_ -> !pending.contains(ResourceType.SPACE.id(input.space())));
+                            case Input.Keys input -> spaceError(input.space(), true, pending);
                             case Input.Http http -> connectionError(http.connection(), each -> !each.isDatabase());
                             case Input.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
                             case Input.Capture capture ->
@@ -127,9 +129,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                         .ifPresent(error -> missing.put(part, error)));
         pipeline.sinks()
                 .forEach((name, sink) -> (switch (sink.output()) {
-                            case Output.Keys output ->
-                                keys.error(output.space(), false)
-                                        .filter(_ -> !pending.contains(ResourceType.SPACE.id(output.space())));
+                            case Output.Keys output -> spaceError(output.space(), false, pending);
                             case Output.Cache _ ->
                                 Optional.of("this node runs no cache")
                                         .filter(_ -> node.services()
