@@ -105,6 +105,7 @@ final class RemoteOptions implements Remote {
     private @Nullable String space;
 
     private @Nullable String password;
+    private @Nullable SSLSocketFactory sockets;
     private final Installation installation;
     private final Disk disk;
     private final PasswordSource passwords;
@@ -266,9 +267,13 @@ final class RemoteOptions implements Remote {
         }
     }
 
-    private static SSLSocketFactory sockets(ClientTls files) {
+    /** All requests of a command share the factory, which parses the files once and resumes TLS sessions. */
+    private synchronized SSLSocketFactory sockets(ClientTls files) {
         try {
-            return TlsFiles.clientSockets(files.authorities(), files.certificate(), files.key());
+            if (sockets == null) {
+                sockets = TlsFiles.clientSockets(files.authorities(), files.certificate(), files.key());
+            }
+            return sockets;
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Failure("The certificates cannot be used: " + e.getMessage(), e);
         }

@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 
 /** The option {@code --no-wait} of a command whose change takes a while. */
 public final class Waiting {
-    private static final Duration INTERVAL = Duration.ofMillis(100);
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+    private static final Duration INTERVAL_MAX = Duration.ofSeconds(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
@@ -54,7 +55,9 @@ public final class Waiting {
      */
     public <T> T follow(Supplier<T> state, Function<T, Optional<String>> pending, Duration stepTimeout, Screen screen) {
         String shown = "";
-        for (long changed = 0; ; LockSupport.parkNanos(INTERVAL.toNanos())) {
+        long began = Machine.ticker().nanos();
+        long changed = began;
+        while (true) {
             T now = poll(state, screen);
             Optional<String> activity =
                     skipped ? Optional.empty() : pending.apply(now).map(Text::printable);
@@ -68,6 +71,12 @@ public final class Waiting {
             } else if (Machine.ticker().since(changed).compareTo(stepTimeout) > 0) {
                 throw new Failure("There is no progress, but what was accepted stays in effect. " + shown);
             }
+            LockSupport.parkNanos(intervalAfter(Machine.ticker().since(began)).toNanos());
         }
+    }
+
+    /** Each poll is a new connection, and with TLS a handshake, so a long wait polls less often. */
+    static Duration intervalAfter(Duration waited) {
+        return Duration.ofMillis(Math.clamp(waited.toMillis() / 20, INTERVAL_MIN.toMillis(), INTERVAL_MAX.toMillis()));
     }
 }

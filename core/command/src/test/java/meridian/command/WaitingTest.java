@@ -52,6 +52,12 @@ class WaitingTest {
     }
 
     @Test
+    void a_short_wait_polls_often_and_a_long_one_each_second() {
+        assertThat(Waiting.intervalAfter(Duration.ofSeconds(1))).hasMillis(100);
+        assertThat(Waiting.intervalAfter(Duration.ofMinutes(5))).hasSeconds(1);
+    }
+
+    @Test
     void any_other_failure_ends_the_wait_at_once() {
         for (Failure lasting :
                 List.of(response(Code.NOT_FOUND), response(Code.UNAUTHENTICATED), new Failure("It was replaced."))) {
