@@ -7,6 +7,10 @@
 
 # Without a locale, Java would lose all but ASCII in the names of files and in the variables of child processes.
 [ -n "${LC_ALL-}${LC_CTYPE-}" ] || [ "${LANG:-C}" != C ] || export LC_CTYPE=C.UTF-8
+# The same holds for a locale that is ASCII, or that this machine lacks, as it often lacks the one that ssh passes on.
+case $(locale charmap 2>&1) in
+  *ANSI_X3.4* | locale:\ *LC_*) export LANG=C.UTF-8 LC_CTYPE=C.UTF-8 LC_ALL=C.UTF-8 ;;
+esac
 
 # A foreground node or a gateway replaces this process, so that it receives its parent's signals.
 settings=tool options=
