@@ -177,7 +177,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         return provisioning.plan(
                 new SqlApi.Create(change.name(), null, null),
                 wanted.major(),
-                spec(wanted, Survival.parse(wanted.survive()), Map.of()),
+                spec(wanted, Survival.parse(wanted.survive()), wanted.parameters()),
                 null,
                 change.residency());
     }
@@ -205,13 +205,13 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         if (!spec.parameters().equals(old.spec().parameters())) {
             Collection<String> objections = host.peers().check(next);
             Refusal.unless(!objections.isEmpty(), UNAVAILABLE, "No replica could check the parameters.");
-            objections.forEach(objection ->
-                    Refusal.unless(objection.isEmpty(), REFUSED, "PostgreSQL rejects the parameters: " + objection));
+            objections.forEach(
+                    objection -> Refusal.unless(objection.isEmpty(), REFUSED, Parameters.REJECTED + objection));
         }
         return next;
     }
 
-    /** A new database gets its parameters once it runs, because only a replica with data can check them. */
+    /** Only a replica can check parameters, so a new database with some is deleted again if its first replica fails. */
     @Override
     public void apply(Request request, Change<DatabaseKind.Settings> change) {
         String name = change.name();
@@ -222,9 +222,8 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         catalog.create(plan(change), host.config().databasesMax());
 
         if (!change.wanted().parameters().isEmpty()) {
-            Poll.until(START_TIMEOUT, () -> provisioning.health(name).commits());
             try {
-                catalog.update(name, database -> changed(database, change));
+                Poll.until(START_TIMEOUT, () -> Provisioning.hasStarted(provisioning.health(name)));
             } catch (Refusal e) {
                 // The request fails, so it must not leave the new database behind.
                 catalog.delete(name);

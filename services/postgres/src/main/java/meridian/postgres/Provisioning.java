@@ -101,7 +101,12 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 "Its server has failed: see meridian sql logs " + server + ".");
     }
 
-    private static boolean hasStarted(Health health) {
+    /**
+     * Returns whether the database accepts commits.
+     *
+     * @throws Refusal if it is new, and a replica has failed
+     */
+    static boolean hasStarted(Health health) {
         health.statuses()
                 .values()
                 .forEach(status -> Refusal.unless(

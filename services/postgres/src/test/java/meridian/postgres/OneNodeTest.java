@@ -540,6 +540,17 @@ class OneNodeTest {
     }
 
     @Test
+    void a_new_database_starts_with_the_parameters_that_need_a_restart() {
+        commands.done("sql create large max_connections=123 --user root");
+        try {
+            assertThat(Databases.query(shop.port(0), "large", "root", "SHOW max_connections"))
+                    .isEqualTo("123");
+        } finally {
+            commands.done("sql delete large --yes --user root");
+        }
+    }
+
+    @Test
     void a_database_whose_parameters_are_rejected_is_not_created() {
         assertThat(commands.fails("sql create odd work_mem=much --user root"))
                 .contains("PostgreSQL rejects the parameters");

@@ -219,6 +219,10 @@ public final class DataDirectory implements AutoCloseable {
         invalidate();
         shell.run(
                 "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
+        if (!database.spec().parameters().isEmpty()) {
+            String objection = objectionTo(Parameters.of(database));
+            Refusal.unless(objection.isEmpty(), REFUSED, Parameters.REJECTED + objection);
+        }
         configure(Parameters.of(database));
         // One script, since each sandbox takes a moment to start. The password is on standard input, which others
         // cannot read.
@@ -333,6 +337,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns why PostgreSQL would not start with these parameters; empty if it would. The server may be running. */
     public String check(Map<String, String> parameters) {
         Refusal.unless(identity.isPresent(), REFUSED, "the replica has no data yet");
+        return objectionTo(parameters);
+    }
+
+    private String objectionTo(Map<String, String> parameters) {
         try {
             shell.run("""
                 folder=$(mktemp -d -p $HOME); trap 'rm -r $folder' EXIT

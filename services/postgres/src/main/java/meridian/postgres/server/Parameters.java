@@ -34,6 +34,9 @@ public final class Parameters {
 
     static final String STATEMENTS = "pg_stat_statements";
 
+    /** Precedes PostgreSQL's own message. */
+    public static final String REJECTED = "PostgreSQL rejects the parameters: ";
+
     private static final int VALUE_LENGTH_MAX = 500;
 
     /** Some are the node's own, and some are reserved for it. */
