@@ -30,6 +30,11 @@ public interface ClientProtocol {
         return Map.of();
     }
 
+    /** Returns the system properties that a JVM needs, for a client that has no other setting. Only instances get them. */
+    default Map<String, String> systemProperties(Target target) {
+        return Map.of();
+    }
+
     /** Returns the {@link #variables}, and the {@link #springProperties} in the form that Spring Boot reads from the environment. */
     default Map<String, String> environment(Target target) {
         Map<String, String> all = new LinkedHashMap<>(variables(target));
@@ -80,17 +85,35 @@ public interface ClientProtocol {
     /**
      * @param addresses at least one
      * @param application for which the settings are
+     * @param instance empty for a client that the node does not run
      */
     record Target(
             List<Address> addresses,
             Optional<Remote.ClientTls> tls,
             Optional<Login> login,
-            Optional<String> application) {
+            Optional<String> application,
+            Optional<Instance> instance) {
+
+        public Target(
+                List<Address> addresses,
+                Optional<Remote.ClientTls> tls,
+                Optional<Login> login,
+                Optional<String> application) {
+            this(addresses, tls, login, application, Optional.empty());
+        }
 
         public Target(List<Address> addresses, Optional<Remote.ClientTls> tls, Optional<Login> login) {
             this(addresses, tls, login, Optional.empty());
         }
     }
+
+    /**
+     * A process that the node runs.
+     *
+     * @param host at which others reach it
+     * @param variables those that do not come from the protocols, such as the ones in its file
+     */
+    record Instance(String host, Map<String, String> variables) {}
 
     /** @param token an API token of the user */
     record Login(String user, String token) {}

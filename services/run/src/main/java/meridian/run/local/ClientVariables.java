@@ -54,29 +54,40 @@ final class ClientVariables {
     }
 
     /** @param folder of the instance, for the files that the variables name */
-    Map<String, String> of(String user, Path folder) {
+    Map<String, String> of(String user, ClientProtocol.Instance instance, Path folder) {
         NodeReport report = node.report();
         List<NodeReport.Port> ports = report.ports();
         Optional<ClientProtocol.Login> login = login(user);
         Map<String, String> variables = new HashMap<>();
-        Optional<TrustFiles> trust = Optional.of(folder)
-                .filter(_ -> ports.stream().anyMatch(NodeReport.Port::tls))
-                .map(this::writeTrustFiles);
-        trust.ifPresent(files -> variables.putAll(files.variables()));
+        Optional<TrustFiles> trust = Optional.empty();
+        if (ports.stream().anyMatch(NodeReport.Port::tls)) {
+            trust = Optional.of(writeTrustFiles(folder));
+            variables.putAll(trust.get().variables());
+        }
+        Optional<Remote.ClientTls> tls = trust.map(files -> new Remote.ClientTls(files.authorities(), null, null));
         for (Component<?> component : report.components()) {
-            ports.stream()
-                    .filter(port -> port.component().equals(component.name()))
-                    .map(port -> new ClientProtocol.Target(
-                            List.of(reachable(Address.parse(port.listen()))),
-                            trust.filter(_ -> port.tls())
-                                    .map(files -> new Remote.ClientTls(files.authorities(), null, null)),
-                            login,
-                            Releases.applicationOf(user)))
-                    .forEach(target ->
-                            variables.putAll(component.protocol().orElseThrow().environment(target)));
+            for (NodeReport.Port port : ports) {
+                if (!port.component().equals(component.name())) {
+                    continue;
+                }
+                ClientProtocol protocol = component.protocol().orElseThrow();
+                ClientProtocol.Target target = new ClientProtocol.Target(
+                        List.of(reachable(Address.parse(port.listen()))),
+                        port.tls() ? tls : Optional.empty(),
+                        login,
+                        Releases.applicationOf(user),
+                        Optional.of(instance));
+                variables.putAll(protocol.environment(target));
+                protocol.systemProperties(target).forEach((name, value) -> addSystemProperty(variables, name, value));
+            }
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         return variables;
+    }
+
+    /** Adds it to the variable that the command {@code java} reads. An option on its command line takes precedence. */
+    static void addSystemProperty(Map<String, String> variables, String name, String value) {
+        variables.merge("JDK_JAVA_OPTIONS", "-D" + name + "=" + value, (earlier, option) -> earlier + " " + option);
     }
 
     /** Returns the names of the variables that have a credential once access control is on. */

@@ -20,6 +20,7 @@ import meridian.base.DiskReserve;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
+import meridian.component.ClientProtocol;
 import meridian.component.Quarantine;
 import meridian.component.Telemetry;
 import meridian.run.Origin;
@@ -57,6 +58,7 @@ final class Launch {
     private final String container;
     private final String item;
     private final Path temporary;
+    private final ClientProtocol.Instance instance;
     private final Inputs inputs;
     private final Map<String, String> assigned;
     private final Redaction redaction;
@@ -87,13 +89,16 @@ final class Launch {
         this.item = itemOf(target, template, port == 0);
         sandbox.onEnd(this::started);
         this.temporary = template.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
+        Map<String, String> identity = identityVariables(id, port);
+        this.instance = new ClientProtocol.Instance(
+                agent.address(port).host(), Expansion.of(spec, identity).variables());
         this.inputs = awaitInputs(log);
         // Who may read the logs of an application need not have its permissions.
         Stream<String> credentials = template instanceof PlainProcess
                 ? Stream.empty()
                 : ClientVariables.credentialsIn(inputs.clientVariables);
         this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
-        this.assigned = assignVariables(target, id, port);
+        this.assigned = assignVariables(target, id, identity);
         requireNoCredentialsInCommand();
         if (template.image().isPresent()) {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
@@ -174,7 +179,7 @@ final class Launch {
 
     private Map<String, String> clientVariables() {
         String account = template.account();
-        return account == null ? Map.of() : agent.clientVariables.of(account, temporary);
+        return account == null ? Map.of() : agent.clientVariables.of(account, instance, temporary);
     }
 
     /** An earlier version has accepted releases that this refuses. */
@@ -184,28 +189,37 @@ final class Launch {
         Expansion.requireNoCredentials(spec, credentials);
     }
 
-    /** Returns the variables that the node sets, and the secrets. */
-    private Map<String, String> assignVariables(String target, String id, int port) {
+    /** Returns the variables that say which process it is, and where it runs. */
+    private Map<String, String> identityVariables(String id, int port) {
         Site site = agent.node.cluster().self();
-        Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
+        Map<String, String> variables = new HashMap<>();
         if (port > 0) {
-            assigned.put("PORT", Integer.toString(port));
+            variables.put("PORT", Integer.toString(port));
         }
         if (template.account() != null) {
             // This completes the settings for Spring Boot, which come with an account. With 0 it chooses a free port.
-            assigned.put("SERVER_PORT", Integer.toString(port));
+            variables.put("SERVER_PORT", Integer.toString(port));
         }
-        assigned.put("HOST", agent.address(port).host());
+        variables.put("HOST", agent.address(port).host());
         if (template.image().isEmpty()) {
-            assigned.put("TMPDIR", temporary.toString());
-            // A JVM ignores TMPDIR, and would fail to write to /tmp.
-            assigned.merge("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary, (trust, own) -> trust + " " + own);
+            variables.put("TMPDIR", temporary.toString());
         }
-        assigned.put("INSTANCE", id);
-        assigned.put("NODE", site.node().name());
-        assigned.put("REGION", site.region());
+        variables.put("INSTANCE", id);
+        variables.put("NODE", site.node().name());
+        variables.put("REGION", site.region());
         if (template instanceof ReleaseProcess process) {
-            assigned.put("RELEASE", Integer.toString(process.origin().release()));
+            variables.put("RELEASE", Integer.toString(process.origin().release()));
+        }
+        return variables;
+    }
+
+    /** Returns all variables that the node sets, and the secrets. */
+    private Map<String, String> assignVariables(String target, String id, Map<String, String> identity) {
+        Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
+        assigned.putAll(identity);
+        if (template.image().isEmpty()) {
+            // A JVM ignores TMPDIR, and would fail to write to /tmp.
+            ClientVariables.addSystemProperty(assigned, "java.io.tmpdir", temporary.toString());
         }
         agent.node
                 .services()
