@@ -122,8 +122,19 @@ class ProcessesTest {
         assertThat(log).contains("WHERE=in eu \"$HOME`", "PWD=/usr");
         assertThat(Pattern.compile(" (\\w+)=").matcher(log).results().map(found -> found.group(1)))
                 .isSubsetOf(
-                        "PATH LANG TZ TMPDIR JDK_JAVA_OPTIONS PORT HOST INSTANCE NODE REGION WHERE PWD OLDPWD SHLVL _"
+                        "PATH LANG TZ TMPDIR HOME JDK_JAVA_OPTIONS PORT HOST INSTANCE NODE REGION WHERE PWD OLDPWD SHLVL _"
                                 .split(" "));
+    }
+
+    @Test
+    void an_instance_can_write_to_its_home_also_in_java() {
+        scale.apply(
+                "max: 1",
+                shell(
+                        "touch ~/.cache && echo $JDK_JAVA_OPTIONS | grep -F -- -Duser.home=$HOME; exec sleep 600",
+                        "health: none"));
+
+        commands.until("scale logs shop", "-Duser.home=/");
     }
 
     @Test

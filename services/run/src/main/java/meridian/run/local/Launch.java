@@ -203,6 +203,7 @@ final class Launch {
         variables.put("HOST", agent.address(port).host());
         if (template.image().isEmpty()) {
             variables.put("TMPDIR", temporary.toString());
+            variables.put("HOME", temporary.toString());
         }
         variables.put("INSTANCE", id);
         variables.put("NODE", site.node().name());
@@ -218,8 +219,9 @@ final class Launch {
         Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
         assigned.putAll(identity);
         if (template.image().isEmpty()) {
-            // A JVM ignores TMPDIR, and would fail to write to /tmp.
+            // A JVM ignores TMPDIR and HOME, and would fail to write to the folders that it uses instead.
             ClientVariables.addSystemProperty(assigned, "java.io.tmpdir", temporary.toString());
+            ClientVariables.addSystemProperty(assigned, "user.home", temporary.toString());
         }
         agent.node
                 .services()
