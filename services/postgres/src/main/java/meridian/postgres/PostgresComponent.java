@@ -124,28 +124,30 @@ public final class PostgresComponent implements Component<PostgresConfig> {
             return LibpqVariables.of(target);
         }
 
-        /** The URL names no database, and so leads to the user's only one. */
         @Override
         public Map<String, String> springProperties(ClientProtocol.Target target) {
             Map<String, String> properties = new TreeMap<>();
-            properties.put(
-                    "spring.datasource.url",
-                    target.addresses().stream()
-                                    .map(Address::toString)
-                                    .collect(Collectors.joining(",", "jdbc:postgresql://", "/"))
-                            + target.tls()
-                                    .map(tls -> "?sslmode=verify-full&sslrootcert="
-                                            + URLEncoder.encode(
-                                                    tls.authorities()
-                                                            .toAbsolutePath()
-                                                            .toString(),
-                                                    StandardCharsets.UTF_8))
-                                    .orElse(""));
+            properties.put("spring.datasource.url", jdbcUrl(target));
             properties.put(
                     "spring.datasource.username",
                     target.login().map(ClientProtocol.Login::user).orElse(LibpqVariables.DEFAULT_USER));
             target.login().ifPresent(login -> properties.put("spring.datasource.password", login.token()));
             return properties;
+        }
+
+        /** JDBC ignores {@code PGDATABASE}, so the URL repeats it. A URL without a database leads to the user's only one. */
+        private static String jdbcUrl(ClientProtocol.Target target) {
+            String hosts = target.addresses().stream().map(Address::toString).collect(Collectors.joining(","));
+            String database = target.instance()
+                    .map(instance -> instance.variables().get("PGDATABASE"))
+                    .orElse("");
+            String url = "jdbc:postgresql://" + hosts + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
+            if (target.tls().isEmpty()) {
+                return url;
+            }
+            String authorities =
+                    target.tls().get().authorities().toAbsolutePath().toString();
+            return url + "?sslmode=verify-full&sslrootcert=" + URLEncoder.encode(authorities, StandardCharsets.UTF_8);
         }
 
         @Override
