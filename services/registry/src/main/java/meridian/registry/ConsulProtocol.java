@@ -45,6 +45,9 @@ final class ConsulProtocol implements ClientProtocol {
                 "spring.cloud.consul.port",
                 Integer.toString(target.addresses().getFirst().port()));
         target.tls().ifPresent(_ -> properties.put("spring.cloud.consul.scheme", "https"));
+        // Its default is the machine's name, which other machines may not resolve.
+        target.instance()
+                .ifPresent(instance -> properties.put("spring.cloud.consul.discovery.hostname", instance.host()));
         target.login().ifPresent(login -> {
             properties.put("spring.cloud.consul.config.acl-token", login.token());
             properties.put("spring.cloud.consul.discovery.acl-token", login.token());

@@ -53,6 +53,8 @@ public final class RegistryComponent implements Component<RegistryConfig> {
             grants.add(new ResourceGrant(Action.READ, KEY.prefix(folder + "/")));
             grants.add(new ResourceGrant(Action.READ, KEY.prefix(folder + ",")));
         }
+        // Each of its services also has a folder, with its name in the registry.
+        grants.add(new ResourceGrant(Action.READ, KEY.prefix("config/" + application + "-")));
         return grants;
     }
 
