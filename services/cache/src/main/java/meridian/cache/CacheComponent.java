@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.api.ResourceGrant;
 import meridian.base.Formats;
@@ -67,9 +68,18 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public List<ResourceGrant> applicationGrants(String application) {
-        return List.of(
-                new ResourceGrant(Action.READ_WRITE, ResourceType.CACHE_KEY.prefix(application + ":")),
-                new ResourceGrant(Action.READ_WRITE, CHANNEL.prefix(application + ":")));
+        String own = application + ":";
+        // Redisson releases the lock NAME with a script that has two further keys, and publishes on the first.
+        String lockChannel = "redisson_lock__channel:{" + own;
+        String lockLatch = "redisson_unlock_latch:{" + own;
+        return Stream.of(
+                        ResourceType.CACHE_KEY.prefix(own),
+                        ResourceType.CACHE_KEY.prefix(lockChannel),
+                        ResourceType.CACHE_KEY.prefix(lockLatch),
+                        CHANNEL.prefix(own),
+                        CHANNEL.prefix(lockChannel))
+                .map(names -> new ResourceGrant(Action.READ_WRITE, names))
+                .toList();
     }
 
     @Override
