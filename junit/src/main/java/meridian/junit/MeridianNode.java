@@ -103,11 +103,11 @@ public final class MeridianNode {
         return Map.copyOf(variables);
     }
 
-    /** Returns the system properties with which Spring Boot and the AWS SDK connect to it. */
+    /** Returns the system properties with which Spring Boot, Dubbo and the AWS SDK connect to it. */
     Map<String, String> systemProperties() {
         Map<String, String> properties = new HashMap<>();
         variables.forEach((name, value) -> {
-            if (name.startsWith("SPRING_")) {
+            if (name.startsWith("SPRING_") || name.startsWith("DUBBO_")) {
                 properties.put(name.replace('_', '.').toLowerCase(Locale.ROOT), value);
             }
         });

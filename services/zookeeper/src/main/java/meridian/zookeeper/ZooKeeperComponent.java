@@ -1,12 +1,11 @@
 package meridian.zookeeper;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import meridian.base.Address;
+import meridian.access.Permission.Action;
+import meridian.api.ResourceGrant;
 import meridian.base.Formats;
+import meridian.cluster.ResourceType;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -24,6 +23,8 @@ import meridian.zookeeper.command.ZkCommands;
 
 /** Runs Apache ZooKeeper's server in a process beside the node, with the cluster's members and users. */
 public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
+    private static final ResourceType ZNODE = new ResourceType(ZkApi.KIND);
+
     @Override
     public String name() {
         return "zookeeper";
@@ -42,6 +43,15 @@ public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
     @Override
     public List<String> resourceKinds() {
         return List.of(ZkApi.KIND);
+    }
+
+    /** An application owns the znode with its name, unless that is ZooKeeper's own. */
+    @Override
+    public List<ResourceGrant> applicationGrants(String application) {
+        if (application.equals("zookeeper")) {
+            return List.of();
+        }
+        return List.of(new ResourceGrant(Action.READ_WRITE, ZNODE.prefix("/" + application + "/")));
     }
 
     @Override
@@ -95,38 +105,5 @@ public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
         return ZooKeeperComponent.class.getResource("/org/apache/zookeeper/ZooKeeper.class") == null
                 ? RunningComponent.disabled("not part of this installation")
                 : new RunningZooKeeper(config, node);
-    }
-
-    private static final class ZooKeeperProtocol implements ClientProtocol {
-        @Override
-        public String name() {
-            return "zookeeper";
-        }
-
-        @Override
-        public String url(Address address, boolean tls) {
-            return address.toString();
-        }
-
-        @Override
-        public void reset(NodeContext node) throws InterruptedException {
-            node.services().use(ZkOperations.class).deleteAll();
-        }
-
-        /** Few programs need it, and it is a process of its own. */
-        @Override
-        public boolean isLazyInDev() {
-            return true;
-        }
-
-        @Override
-        public Map<String, String> variables(ClientProtocol.Target target) {
-            Map<String, String> variables = new LinkedHashMap<>();
-            variables.put(
-                    "ZK_HOST",
-                    target.addresses().stream().map(Address::toString).collect(Collectors.joining(",")));
-            target.login().ifPresent(login -> variables.put("ZK_DIGEST", login.user() + ":" + login.token()));
-            return variables;
-        }
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import meridian.api.ResourceGrant;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.server.Tasks;
@@ -161,6 +162,27 @@ class OneServerTest {
         root.setData("/open", EMPTY, -1);
 
         assertThat(paths.take()).isEqualTo("/open");
+    }
+
+    /** Dubbo sets this ACL, and the instances of an application have a different token on each node. */
+    @Test
+    void the_creators_acl_admits_its_user_with_another_token() throws Exception {
+        anna.create("/apps/shop/provider", EMPTY, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+        String token = commands.done("token create --user anna").strip();
+
+        try (ZooKeeper other = servers.client(0, "anna:" + token)) {
+            assertThat(other.getData("/apps/shop/provider", false, null)).isEmpty();
+        }
+    }
+
+    @Test
+    void an_application_is_granted_the_znode_with_its_name_but_never_that_of_zookeeper() {
+        ZooKeeperComponent component = new ZooKeeperComponent();
+
+        assertThat(component.applicationGrants("shop"))
+                .map(ResourceGrant::toString)
+                .containsExactly("readwrite znode /shop/*");
+        assertThat(component.applicationGrants("zookeeper")).isEmpty();
     }
 
     @Test
