@@ -122,6 +122,12 @@ public final class FirstUse implements AutoCloseable {
             return ((InetSocketAddress) channel.remoteAddress()).getAddress();
         }
 
+        /** Returns whether the client runs on this machine. An instance connects to the node's own address, not to loopback. */
+        protected final boolean isLocal() {
+            InetAddress own = ((InetSocketAddress) channel.localAddress()).getAddress();
+            return remote().isLoopbackAddress() || remote().equals(own);
+        }
+
         protected final boolean isHandedOver() {
             return owner.handedOver;
         }

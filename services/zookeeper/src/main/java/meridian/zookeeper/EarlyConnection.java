@@ -30,7 +30,7 @@ final class EarlyConnection extends FirstUse.Waiting {
     /** A request starts with its length, and a four-letter command with a lower-case letter. A web page can send neither. */
     @Override
     protected boolean admits(InetAddress remote, byte first) {
-        return encrypted ? first == FirstUse.TLS_HANDSHAKE && remote.isLoopbackAddress() : first == 0 || first >= 'a';
+        return encrypted ? first == FirstUse.TLS_HANDSHAKE && isLocal() : first == 0 || first >= 'a';
     }
 
     /** The sender of a four-letter command may close its side before it has the response. */

@@ -38,7 +38,7 @@ public final class EarlyConnection extends FirstUse.Waiting {
         if (firstByte != (port.config.tls().isPresent() ? FirstUse.TLS_HANDSHAKE : 0)) {
             return false;
         }
-        boolean allowed = port.used.getCount() == 0 || port.config.isOpen() || remote.isLoopbackAddress();
+        boolean allowed = port.used.getCount() == 0 || port.config.isOpen() || isLocal();
         if (!allowed) {
             LOG.info(
                     "Remote client {} cannot trigger the first start of Kafka: set kafka.startup to always, or connect from this machine",
