@@ -129,6 +129,8 @@
     <zookeeper.version>3.10.0</zookeeper.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <snappy.version>1.1.10.13</snappy.version>
+    <narayana.version>7.3.4.Final</narayana.version>
+    <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.1</jspecify.version>
 

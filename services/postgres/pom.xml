@@ -43,6 +43,25 @@
           <version>${postgresql.version}</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.jboss.narayana.jta</groupId>
+          <artifactId>narayana-jta</artifactId>
+          <version>${narayana.version}</version>
+          <scope>test</scope>
+          <!-- Only a transaction log in Infinispan needs it. -->
+          <exclusions>
+            <exclusion>
+              <groupId>org.infinispan</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.jboss.logging</groupId>
+          <artifactId>jboss-logging</artifactId>
+          <version>${jboss-logging.version}</version>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>
