@@ -540,6 +540,26 @@ class OneNodeTest {
     }
 
     @Test
+    void a_restored_database_keeps_its_prepared_transactions_also_if_they_are_no_longer_allowed() {
+        commands.done("sql create bank max_prepared_transactions=5 --user root");
+        try {
+            Databases.query(
+                    shop.port(0), "bank", "root", "BEGIN; CREATE TABLE u AS SELECT 7; PREPARE TRANSACTION 'open'");
+            commands.done("sql backup bank --user root");
+            commands.done("sql set bank max_prepared_transactions=0 --user root");
+
+            commands.done("sql restore bank --as bank2 --user root");
+
+            Databases.query(shop.port(0), "bank2", "root", "COMMIT PREPARED 'open'");
+            assertThat(Databases.query(shop.port(0), "bank2", "root", "TABLE u"))
+                    .isEqualTo("7");
+        } finally {
+            commands.run("sql delete bank2 --yes --user root");
+            commands.done("sql delete bank --yes --user root");
+        }
+    }
+
+    @Test
     void a_new_database_starts_with_the_parameters_that_need_a_restart() {
         commands.done("sql create large max_connections=123 --user root");
         try {

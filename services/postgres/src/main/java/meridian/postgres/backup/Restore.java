@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.server.DataDirectory;
@@ -26,6 +27,8 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
     /** Otherwise the server would stay up. */
     private static final String END_COMMAND = "kill -s TERM $(head -n 1 postmaster.pid)";
 
+    private static final String PREPARED_MAX = "max_prepared_transactions";
+
     public void run() {
         data.shell()
                 .pipe(this::sendBackup, "rm -rf $PGDATA; mkdir $PGDATA; tar -xzC $PGDATA; : >$PGDATA/recovery.signal");
@@ -34,7 +37,13 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
                 .filter(each -> each <= origin.timeline())
                 .max()
                 .orElse(0);
-        Map<String, String> parameters = Parameters.of(database);
+        Map<String, String> own = Parameters.of(database);
+        // The backup and its WAL may have prepared transactions, although the database no longer allows as many.
+        String preparedMax = DataDirectory.higher(data.control(), own).get(PREPARED_MAX);
+        if (preparedMax != null) {
+            own.put(PREPARED_MAX, preparedMax);
+        }
+        Map<String, String> parameters = new TreeMap<>(own);
         parameters.putAll(origin.target());
         parameters.putAll(Map.of(
                 "hot_standby",
@@ -55,11 +64,12 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
         parameters.put("max_logical_replication_workers", "0");
         data.configure(parameters);
         data.shell().pipe(this::sendWal, "exec postgres");
-        data.configure(Parameters.of(database));
+        data.configure(own);
         List<String> statements = new ArrayList<>(List.of(Roles.setAgentPassword(database.password())));
         if (!origin.name().equals(database.name())) {
-            statements.add("ALTER DATABASE " + SqlSession.identifier(origin.name()) + " RENAME TO "
-                    + SqlSession.identifier(database.name()));
+            // ALTER DATABASE refuses a database with prepared transactions, which the copy must keep.
+            statements.add("UPDATE pg_catalog.pg_database SET datname = " + SqlSession.literal(database.name())
+                    + " WHERE datname = " + SqlSession.literal(origin.name()));
         }
         // They would take the changes that are meant for the source.
         statements.add("UPDATE pg_catalog.pg_subscription SET subenabled = false");

@@ -323,7 +323,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** The values in the control file that exceed these parameters. */
-    static Map<String, String> higher(Map<String, String> control, Map<String, String> parameters) {
+    public static Map<String, String> higher(Map<String, String> control, Map<String, String> parameters) {
         Map<String, String> higher = new TreeMap<>();
         Parameters.TRACKED.forEach((label, name) -> {
             String value = control.getOrDefault(label, "0");
