@@ -50,6 +50,7 @@ class ApplicationClientsTest {
                 .with(Components.ALL)
                 .settings("""
                         kafka: {startup: never}
+                        deploy: {secrets-key: '%5$s'}
                         autoscale: {process: {enabled: true, first-port: 13000, last-port: 13099}}
                         peer: {tls: {certificate: '%2$s', key: '%3$s', authorities: '%4$s'}}
                         zookeeper: {listen: '0.0.0.0:%1$d', tls: {certificate: '%2$s', key: '%3$s'}}
@@ -57,11 +58,18 @@ class ApplicationClientsTest {
                                 zooKeeperPort,
                                 certificates.certificate("n1"),
                                 certificates.key("n1"),
-                                certificates.nodesAuthority()))
+                                certificates.nodesAuthority(),
+                                Files.writeString(folder.resolve("secrets.key"), "ab".repeat(32))))
                 .start();
         commands = new ClusterCommands(cluster);
+        Path file = Files.writeString(folder.resolve("shop.yaml"), """
+                name: shop
+                jobs:
+                  print: {command: [env]}
+                  foreign: {command: [env], secrets: [DUBBO_REGISTRY_ADDRESS]}
+                """);
+        commands.pipe("nacos://other:8848", "secret", "set", "DUBBO_REGISTRY_ADDRESS", "--app", "shop");
         commands.enableAccessControl();
-        Path file = Files.writeString(folder.resolve("shop.yaml"), "{name: shop, jobs: {print: {command: [env]}}}");
         commands.done("apply " + file + " --user root");
     }
 
@@ -78,6 +86,13 @@ class ApplicationClientsTest {
                 .contains("DUBBO_REGISTRY_PASSWORD=***\n")
                 .containsPattern("JDK_JAVA_OPTIONS=.*trustStore=.* -Dzookeeper.client.secure=true")
                 .contains("SPRING_CLOUD_CONSUL_DISCOVERY_HOSTNAME=127.0.0.1\n");
+    }
+
+    @Test
+    void a_process_with_another_registry_does_not_send_its_token_there() {
+        assertThat(commands.done("app run shop foreign --user root"))
+                .contains("DUBBO_REGISTRY_ADDRESS=")
+                .doesNotContain("DUBBO_REGISTRY_PASSWORD", "zookeeper.client.secure");
     }
 
     @Test

@@ -42,6 +42,9 @@ final class ZooKeeperProtocol implements ClientProtocol {
     /** Makes it the registry of Dubbo, which keeps all its znodes below the one of its group. */
     @Override
     public Map<String, String> springProperties(Target target) {
+        if (hasOwnRegistry(target)) {
+            return Map.of();
+        }
         List<String> hosts = hosts(target);
         String others = String.join(",", hosts.subList(1, hosts.size()));
         Map<String, String> properties = new TreeMap<>();
@@ -60,11 +63,17 @@ final class ZooKeeperProtocol implements ClientProtocol {
     @Override
     public Map<String, String> systemProperties(Target target) {
         Map<String, String> properties = new TreeMap<>();
-        if (target.tls().isPresent()) {
+        if (target.tls().isPresent() && !hasOwnRegistry(target)) {
             properties.put("zookeeper.client.secure", "true");
             properties.put("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
         }
         return properties;
+    }
+
+    /** Dubbo would send the token to that registry too. */
+    private static boolean hasOwnRegistry(Target target) {
+        return target.instance().isPresent()
+                && target.instance().get().variables().containsKey("DUBBO_REGISTRY_ADDRESS");
     }
 
     private static List<String> hosts(Target target) {

@@ -58,7 +58,8 @@ final class Launch {
     private final String container;
     private final String item;
     private final Path temporary;
-    private final ClientProtocol.Instance instance;
+    private final String host;
+    private final Map<String, String> identity;
     private final Inputs inputs;
     private final Map<String, String> assigned;
     private final Redaction redaction;
@@ -89,16 +90,15 @@ final class Launch {
         this.item = itemOf(target, template, port == 0);
         sandbox.onEnd(this::started);
         this.temporary = template.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
-        Map<String, String> identity = identityVariables(id, port);
-        this.instance = new ClientProtocol.Instance(
-                agent.address(port).host(), Expansion.of(spec, identity).variables());
+        this.host = agent.address(port).host();
+        this.identity = identityVariables(id, port);
         this.inputs = awaitInputs(log);
         // Who may read the logs of an application need not have its permissions.
         Stream<String> credentials = template instanceof PlainProcess
                 ? Stream.empty()
                 : ClientVariables.credentialsIn(inputs.clientVariables);
         this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
-        this.assigned = assignVariables(target, id, identity);
+        this.assigned = assignVariables(target, id);
         requireNoCredentialsInCommand();
         if (template.image().isPresent()) {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
@@ -158,7 +158,7 @@ final class Launch {
 
     private Inputs fetchInputs() throws InterruptedException {
         return switch (template) {
-            case PlainProcess plain -> new Inputs(Path.of(plain.directory()), clientVariables(), Map.of());
+            case PlainProcess plain -> new Inputs(Path.of(plain.directory()), clientVariables(Map.of()), Map.of());
             case ReleaseProcess process -> fetchInputs(process.origin());
         };
     }
@@ -174,12 +174,19 @@ final class Launch {
         if (image != null) {
             agent.containers().fetch(image);
         }
-        return new Inputs(directory, clientVariables(), secrets);
+        return new Inputs(directory, clientVariables(secrets), secrets);
     }
 
-    private Map<String, String> clientVariables() {
+    private Map<String, String> clientVariables(Map<String, String> secrets) {
         String account = template.account();
-        return account == null ? Map.of() : agent.clientVariables.of(account, instance, temporary);
+        if (account == null) {
+            return Map.of();
+        }
+        Map<String, String> known = new HashMap<>(identity);
+        known.putAll(secrets);
+        ClientProtocol.Instance instance =
+                new ClientProtocol.Instance(host, Expansion.of(spec, known).variables());
+        return agent.clientVariables.of(account, instance, temporary);
     }
 
     /** An earlier version has accepted releases that this refuses. */
@@ -200,7 +207,7 @@ final class Launch {
             // This completes the settings for Spring Boot, which come with an account. With 0 it chooses a free port.
             variables.put("SERVER_PORT", Integer.toString(port));
         }
-        variables.put("HOST", agent.address(port).host());
+        variables.put("HOST", host);
         if (template.image().isEmpty()) {
             variables.put("TMPDIR", temporary.toString());
             variables.put("HOME", temporary.toString());
@@ -215,7 +222,7 @@ final class Launch {
     }
 
     /** Returns all variables that the node sets, and the secrets. */
-    private Map<String, String> assignVariables(String target, String id, Map<String, String> identity) {
+    private Map<String, String> assignVariables(String target, String id) {
         Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
         assigned.putAll(identity);
         if (template.image().isEmpty()) {
