@@ -206,6 +206,38 @@ class ConsolePagesTest {
     }
 
     @Test
+    void chinese_names_and_texts_are_shown_as_they_are() throws IOException, InterruptedException {
+        command("kv", "put", "配置/问候语", "你好，世界");
+        open("keys?prefix=配置/");
+        browser.press("问候语");
+        browser.awaitText("你好，世界");
+        keep("chinese-keys");
+
+        command("cache", "set", "购物车:李雷", "茶壶");
+        open("cache?show=keys");
+        browser.awaitText("购物车:李雷");
+
+        command("files", "mb", "s3://box");
+        command("files", "cp", Files.writeString(home.resolve("a"), "内容").toString(), "s3://box/发票/一月.txt");
+        open("files?path=box/发票/");
+        browser.awaitText("一月.txt");
+
+        command("kafka", "topic", "create", "sales");
+        sell("北京");
+        open("kafka?topic=sales");
+        browser.awaitText("北京");
+
+        Path file = Files.writeString(
+                cluster.home().resolve("notes.app"),
+                "{name: notes, jobs: {digest: {command: [printf, '\\345\\256\\214\\346\\210\\220\\n']}}}");
+        command("apply", file.toString());
+        assertThat(command("app", "run", "notes", "digest")).contains("完成");
+        open("apps?name=notes");
+        browser.awaitText("完成");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
     void a_login_survives_a_reload_and_ends_with_the_logout() throws InterruptedException {
         new ClusterCommands(cluster).enableAccessControl();
         open("");
