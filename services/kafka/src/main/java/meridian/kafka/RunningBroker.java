@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.component.NodeContext;
@@ -25,9 +26,12 @@ import meridian.server.PipeRpc;
 import meridian.server.Supervisor;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A running broker, and the jobs that the node runs beside it. */
 public final class RunningBroker implements Supervisor.Instance {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningBroker.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Scanning Kafka's thousands of metrics is expensive. */
@@ -40,6 +44,7 @@ public final class RunningBroker implements Supervisor.Instance {
     private final Map<String, Object> client;
     private final Decommission decommission;
     private final ReplicationFactor replication;
+    private final Isolation isolation = new Isolation();
     private final List<Job> jobs;
     private final CompletableFuture<Job> quorumCheck = new CompletableFuture<>();
 
@@ -49,6 +54,7 @@ public final class RunningBroker implements Supervisor.Instance {
     private volatile Map<String, Double> lags = Map.of();
     private Feeds.Wanted feeds = Feeds.Wanted.NONE;
     private int sentFactor;
+    private boolean refusesClients;
 
     /**
      * @param client settings for a superuser client of this broker
@@ -79,6 +85,7 @@ public final class RunningBroker implements Supervisor.Instance {
                     updateFeeds(registry);
                 }),
                 quorumCheck.join(),
+                node.jobs().every("isolation", POLL_INTERVAL, this::checkIsolation),
                 node.jobs().every("recover", POLL_INTERVAL, () -> recovery.run(process)),
                 node.jobs().every("mark-metadata", POLL_INTERVAL, () -> {
                     if (self.controller()) {
@@ -107,6 +114,20 @@ public final class RunningBroker implements Supervisor.Instance {
         if (!wanted.equals(feeds)) {
             process.setFeeds(wanted);
             feeds = wanted;
+        }
+    }
+
+    private void checkIsolation() throws InterruptedException, ExecutionException {
+        boolean refuses = isolation.refusesClients(
+                node.cluster().members().stream().map(ClusterMember::liveness).toList(),
+                node.environment().ticker().nanos());
+        if (refuses != refusesClients) {
+            LOG.info(
+                    refuses
+                            ? "This node is cut off, so Kafka refuses its clients for a while"
+                            : "Kafka accepts clients again");
+            process.call(BrokerApi.REFUSE_CLIENTS, refuses).get();
+            refusesClients = refuses;
         }
     }
 

@@ -27,6 +27,8 @@ public final class BrokerApi {
     static final Method<Feeds.Wanted, Boolean> SET_FEEDS = new Method<>("set-feeds", Feeds.Wanted.class, Boolean.class);
     public static final Method<Integer, Boolean> SET_REPLICATION_FACTOR =
             new Method<>("set-replication-factor", Integer.class, Boolean.class);
+    public static final Method<Boolean, Boolean> REFUSE_CLIENTS =
+            new Method<>("refuse-clients", Boolean.class, Boolean.class);
     static final Method<ResidencyTable, Boolean> SET_RESIDENCIES =
             new Method<>("set-residencies", ResidencyTable.class, Boolean.class);
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);

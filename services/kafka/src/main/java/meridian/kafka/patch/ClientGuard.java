@@ -52,6 +52,7 @@ public final class ClientGuard {
     private final BrokerContext context;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final SequencedSet<Connection> untrusted = new LinkedHashSet<>();
+    private volatile boolean refusesAll;
 
     public ClientGuard(BrokerContext context) {
         this.context = context;
@@ -70,6 +71,14 @@ public final class ClientGuard {
     /** Closes connections whose password was changed, whose user was deleted, or whose token was revoked or has expired. */
     public void closeRevoked() {
         connections.stream().filter(Connection::isRevoked).forEach(Connection::disconnect);
+    }
+
+    /** Closes all connections, and each new one, until it is called with false. */
+    public void refuseAll(boolean refuses) {
+        refusesAll = refuses;
+        if (refuses) {
+            connections.forEach(Connection::disconnect);
+        }
     }
 
     /** Kafka allocates a request's announced size at once, so a few silent clients could take all request memory. */
@@ -106,7 +115,7 @@ public final class ClientGuard {
             KafkaChannel built = original.buildChannel(id, key, receiveBytesMax, pool, metadata);
             Connection connection = new Connection(built, (SocketChannel) key.channel(), receiveBytesMax, pool);
             add(connection);
-            if (context.restoring().all()) {
+            if (refusesAll || context.restoring().all()) {
                 connection.disconnect();
             }
             return connection.channel;
