@@ -3,6 +3,7 @@ package meridian.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.server.config.Kind;
 
 /**
  * The services and jobs of applications, whose kind has {@link ResourceKind.Content#RELEASE}. Only {@code apply} changes them, after the
@@ -14,6 +15,22 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
 
     /** The name of an application's user and role is this and its own. */
     String ACCOUNT_PREFIX = "app-";
+
+    /** The name of an application. */
+    Kind<String> NAME = Kind.of("a name of up to 26 lower-case letters, digits and dashes", "shop", text -> {
+        Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
+        return text;
+    });
+
+    /** Returns why no application can have this name. */
+    static Optional<String> nameProblem(String name) {
+        try {
+            var _ = NAME.parser().apply(name);
+            return Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.of("expected " + NAME.expects());
+        }
+    }
 
     /** Returns the application whose user or role has this name. */
     static Optional<String> applicationOf(String user) {

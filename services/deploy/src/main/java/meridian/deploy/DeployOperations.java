@@ -23,7 +23,6 @@ import meridian.deploy.spec.Program;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
-import meridian.node.application.ApplicationFile;
 import meridian.node.application.Applications;
 import meridian.run.GroupName;
 import meridian.run.ReleaseProcess;
@@ -181,9 +180,9 @@ final class DeployOperations {
 
     private static String valid(String application) {
         try {
-            return ApplicationFile.NAME.parser().apply(application);
+            return Releases.NAME.parser().apply(application);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(INVALID, "The name of an application is " + ApplicationFile.NAME.expects() + ".", e);
+            throw new Refusal(INVALID, "The name of an application is " + Releases.NAME.expects() + ".", e);
         }
     }
 

@@ -23,18 +23,12 @@ import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Draft;
 import meridian.server.config.Fields;
-import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 
 /** Splits an application file into the declarations of its resources. */
 public final class ApplicationFile {
-    public static final Kind<String> NAME =
-            Kind.of("a name of up to 26 lower-case letters, digits and dashes", "shop", text -> {
-                Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
-                return text;
-            });
     private static final Set<String> PLACEMENT_KEYS = Stream.concat(
                     Stream.of(Declaration.HOME, Declaration.SURVIVE, "regions"), ResidencyKeys.ALL.stream())
             .collect(Collectors.toUnmodifiableSet());
@@ -53,7 +47,7 @@ public final class ApplicationFile {
             // Listed here so that a misspelled section gets a suggestion.
             kinds.forEach(kind -> kind.sections().forEach(section -> fields.optional(section, Kinds.TEXT, "")));
             return new Header(
-                    fields.required("name", NAME, "The application's name."),
+                    fields.required("name", Releases.NAME, "The application's name."),
                     fields.optional(
                             Declaration.HOME,
                             Kinds.NAME,

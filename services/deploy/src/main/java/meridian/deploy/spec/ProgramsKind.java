@@ -17,7 +17,6 @@ import meridian.api.ResourceKind.NoStatus;
 import meridian.autoscale.TargetKind;
 import meridian.deploy.DeployApi;
 import meridian.deploy.build.BuildUpload;
-import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
 import meridian.server.Json;
 import meridian.server.config.Tree;
@@ -67,7 +66,7 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
         JsonNode content;
         try {
             content = YamlText.parseUntrusted(yaml, _ -> {}).json();
-            var _ = ApplicationFile.NAME.parser().apply(content.path("name").asText());
+            var _ = Releases.NAME.parser().apply(content.path("name").asText());
         } catch (IllegalArgumentException _) {
             // The node reports the problem, with its line.
             return yaml;

@@ -5,7 +5,6 @@ import meridian.api.Declaration;
 import meridian.api.Releases;
 import meridian.api.ResourceKind;
 import meridian.api.ResourceKind.NoStatus;
-import meridian.node.application.ApplicationFile;
 import meridian.paxos.Content;
 import meridian.run.ApplicationQuota;
 import meridian.server.config.Fields;
@@ -35,11 +34,6 @@ public final class QuotaKind extends ResourceKind<ApplicationQuota, ResourceKind
 
     @Override
     public Optional<String> nameProblem(String name) {
-        try {
-            var _ = ApplicationFile.NAME.parser().apply(name);
-            return Optional.empty();
-        } catch (IllegalArgumentException _) {
-            return Optional.of("expected " + ApplicationFile.NAME.expects());
-        }
+        return Releases.nameProblem(name);
     }
 }
