@@ -158,7 +158,7 @@ public final class ResourceCommands<T> {
     /** Returns the five commands, followed by these. */
     public List<CommandEntry> with(CommandEntry... others) {
         String noun = kind.noun();
-        boolean holdsData = kind.content() == ResourceKind.Content.DATA;
+        boolean holdsData = kind.holdsData();
         return Stream.concat(
                         Stream.of(
                                 entry("list", "Lists the " + plural(kind) + " that you may see.", () -> new ListAll()),
@@ -280,7 +280,7 @@ public final class ResourceCommands<T> {
         @Override
         void run(ResourceClient<T> client) {
             String full = naming.apply(name, remote);
-            if (kind.content() == ResourceKind.Content.DATA) {
+            if (kind.holdsData()) {
                 confirmation.require(kind.label(full) + " with all its data");
             }
             client.delete(full);
@@ -391,7 +391,7 @@ public final class ResourceCommands<T> {
         @Override
         void configure(CommandSpec command) {
             Set<String> fixed = new HashSet<>(kind.creationKeys());
-            if (kind.content() == ResourceKind.Content.DATA) {
+            if (kind.holdsData()) {
                 fixed.addAll(kind.immutableKeys());
                 // These can change together with the residency.
                 fixed.removeAll(Set.of(Declaration.HOME, Declaration.SURVIVE));
@@ -409,7 +409,7 @@ public final class ResourceCommands<T> {
                 current = client.get(full);
             } catch (ApiFailure e) {
                 // A misspelled name must not create something that holds data.
-                if (!e.is(Refusal.Code.NOT_FOUND) || kind.content() == ResourceKind.Content.DATA) {
+                if (!e.is(Refusal.Code.NOT_FOUND) || kind.holdsData()) {
                     throw e;
                 }
                 create(client, full);

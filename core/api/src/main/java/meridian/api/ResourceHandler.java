@@ -395,7 +395,7 @@ public final class ResourceHandler<S, T> {
 
     /** A lock is a write. A deletion does without one if possible, so that it can free a full disk. */
     private ClusterLocks.@Nullable Lock lockForDeletion(String name, boolean isConditional) {
-        return isConditional ? lock(name) : kind.content() == ResourceKind.Content.DATA ? null : lockIfPossible(name);
+        return isConditional ? lock(name) : kind.holdsData() ? null : lockIfPossible(name);
     }
 
     /** Returns null if the store is full. */

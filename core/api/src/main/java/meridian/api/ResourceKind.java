@@ -41,6 +41,8 @@ public abstract class ResourceKind<S, T> {
         STATELESS,
         /** It is a definition of which an application has one, with the application's name. */
         SINGLE,
+        /** As {@link #SINGLE}, but it holds data. */
+        SINGLE_DATA,
         /** As {@link #SINGLE}, but its keys are sections of the file, and its resource is {@link Releases}. */
         RELEASE
     }
@@ -125,7 +127,11 @@ public abstract class ResourceKind<S, T> {
 
     /** Returns whether an application has one resource of the kind, with the application's name. */
     public final boolean isSingle() {
-        return content() == Content.SINGLE || content() == Content.RELEASE;
+        return content() != Content.DATA && content() != Content.STATELESS;
+    }
+
+    public final boolean holdsData() {
+        return content() == Content.DATA || content() == Content.SINGLE_DATA;
     }
 
     /**
@@ -223,7 +229,12 @@ public abstract class ResourceKind<S, T> {
 
     /** Returns a resource's name in messages, such as {@code topic "orders"}. */
     public final String label(String name) {
-        return (isSingle() ? plural + " of" : noun) + " \"" + name + "\"";
+        String kind = switch (content()) {
+            case DATA, STATELESS -> noun;
+            case SINGLE_DATA -> noun + " of";
+            case SINGLE, RELEASE -> plural + " of";
+        };
+        return kind + " \"" + name + "\"";
     }
 
     /** Returns the keys of a spec that the API returns, in the form of {@link Tree#json}. */

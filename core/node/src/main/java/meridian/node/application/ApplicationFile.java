@@ -162,7 +162,7 @@ public final class ApplicationFile {
     Tree nodeOf(ResourceKind<?, ?> kind, String name) {
         return switch (kind.content()) {
             case RELEASE -> content;
-            case SINGLE -> content.get(kind.section());
+            case SINGLE, SINGLE_DATA -> content.get(kind.section());
             case DATA, STATELESS -> content.get(kind.section()).get(name);
         };
     }
@@ -209,7 +209,10 @@ public final class ApplicationFile {
         }
         Tree section = content.get(kind.section());
         if (kind.isSingle()) {
-            boolean isDeclared = !section.isNothing() || kind instanceof AccountKind;
+            // As a database does, a resource with data needs no keys.
+            boolean isDeclared = !section.isNothing()
+                    || kind instanceof AccountKind
+                    || (kind.holdsData() && content.has(kind.section()));
             return isDeclared ? List.of(declare(name, section)) : List.of();
         }
         requireGroup(section);

@@ -232,7 +232,7 @@ public final class Applications implements AutoCloseable {
                                     node.locality().id() + " does not run the component for " + kind.label(resource)
                                             + "."));
                     steps.add(
-                            kind.content() == ResourceKind.Content.DATA && options.keepData()
+                            kind.holdsData() && options.keepData()
                                     ? Step.note("Kept " + kind.label(resource) + ".")
                                     : Step.of(
                                             ApplicationApi.Verb.DELETE,

@@ -102,7 +102,7 @@ record ResourceChange<S>(
     }
 
     boolean deletesData() {
-        return isNeeded() && wanted.isEmpty() && kind().content() == ResourceKind.Content.DATA;
+        return isNeeded() && wanted.isEmpty() && kind().holdsData();
     }
 
     Verb verb() {
