@@ -108,6 +108,7 @@ async function main(): Promise<void> {
     kindOf(new api.TelemetryApi(configuration), "telemetry", "telemetrySectionSpec"),
   );
   await create<api.QuotaSpec>("quotas", "shop", { instances: 4 }, kindOf(new api.QuotasApi(configuration), "quotas", "quotaSpec"));
+  await create<api.CacheSpec>("caches", "shop", { eviction: "noeviction" }, kindOf(new api.CachesApi(configuration), "caches", "cacheSpec"));
   await create<api.ConnectionSpec>(
     "connections",
     "crm",

@@ -1,11 +1,15 @@
 import { useState } from "preact/hooks";
-import { Command, Empty, Search, Section } from "@console/pieces/pieces";
+import { list } from "@console/node";
+import { Command, Empty, Search, Section, Select } from "@console/pieces/pieces";
 import { type Column, Listing } from "@console/pieces/table";
-import { useDebounced, usePages } from "@console/request";
+import { useDebounced, usePages, usePolled } from "@console/request";
 import { bytes, duration, shell } from "@console/text";
 import type { Page } from "@console/types";
 
 const REFRESH = 5000;
+
+/** No application can have this name. */
+const SHARED = "(shared)";
 
 interface Key {
   key: string;
@@ -26,10 +30,14 @@ const COLUMNS: Column<Key>[] = [
 export function Keys() {
   const [typed, setTyped] = useState("");
   const pattern = useDebounced(typed.includes("*") ? typed : `${typed}*`);
-  const pages = usePages<Page & { keys: Key[] }>("cache/keys", { match: pattern }, REFRESH);
+  const [cache, setCache] = useState(SHARED);
+  const application = cache === SHARED ? "" : cache;
+  const caches = usePolled("caches", (signal) => list<{ name: string }>("caches", signal), REFRESH).value ?? [];
+  const pages = usePages<Page & { keys: Key[] }>("cache/keys", { match: pattern, application }, REFRESH);
   return (
     <Section title="Keys">
       <div class="bar">
+        {caches.length > 0 && <Select name="Cache" options={[SHARED, ...caches.map(({ name }) => name)]} chosen={cache} choose={setCache} />}
         <Search name="Key pattern" hint="Prefix or pattern…" value={typed} change={setTyped} />
         <button type="button" class="btn" disabled={!pages.previous} onClick={pages.previous}>
           Previous
@@ -46,7 +54,13 @@ export function Keys() {
         id={(row) => row.key}
         empty={<Empty title={pages.next ? "No keys on this page" : "No keys"} />}
       />
-      <Command text={`meridian cache scan ${shell(pattern)}`} />
+      <Command
+        text={
+          application
+            ? `eval "$(meridian env --app ${application})"; redis-cli -u "$REDIS_URL" --scan --pattern ${shell(pattern)}`
+            : `meridian cache scan ${shell(pattern)}`
+        }
+      />
     </Section>
   );
 }

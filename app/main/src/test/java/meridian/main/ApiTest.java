@@ -68,7 +68,7 @@ class ApiTest {
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             entry("(apply|diff|(flow|scale) (check|preview|run|apply))", " HOME/file.yaml"),
             entry("flow package", " HOME/file.yaml --to s3://xyz/x.jar"),
-            entry("(?!(cache|zk|secret) ).* set", " x -f HOME/file.yaml"),
+            entry("(?!(cache|zk|secret) set).* set", " x -f HOME/file.yaml"),
             entry("export|query", " x"),
             entry("model (show|compare|delete)", " x"),
             entry("model import", " x s3://x/x"),

@@ -34,8 +34,9 @@ record CacheBackups(BackupSource shared, ApplicationCaches applications) impleme
                 ? shared
                 : Optional.ofNullable(applications.clusters().get(item.substring(PREFIX.length())))
                         .flatMap(CacheCluster::backupSource)
-                        .orElseThrow(() ->
-                                new Refusal(REFUSED, "These keys need an application of that name with a residency."));
+                        .orElseThrow(() -> new Refusal(
+                                REFUSED,
+                                "These keys need an application of that name with a residency or a private cache."));
     }
 
     @Override
@@ -43,7 +44,7 @@ record CacheBackups(BackupSource shared, ApplicationCaches applications) impleme
         Refusal.unless(
                 Poll.until(Duration.ofMinutes(1), () -> !applications.isMoving()),
                 REFUSED,
-                "The keys of an application are being moved into its residency.");
+                "The keys of an application are being moved into its cache.");
         shared.backUp(items);
         for (String name : applications.clusters().keySet()) {
             sourceOf(PREFIX + name).backUp(items);

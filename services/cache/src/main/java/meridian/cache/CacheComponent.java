@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.api.ResourceGrant;
+import meridian.api.ResourceKind;
 import meridian.base.Formats;
 import meridian.base.NodeId;
 import meridian.cache.cli.CacheCommands;
@@ -68,18 +68,14 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public List<ResourceGrant> applicationGrants(String application) {
-        String own = application + ":";
-        // Redisson releases the lock NAME with a script that has two further keys, and publishes on the first.
-        String lockChannel = "redisson_lock__channel:{" + own;
-        String lockLatch = "redisson_unlock_latch:{" + own;
-        return Stream.of(
-                        ResourceType.CACHE_KEY.prefix(own),
-                        ResourceType.CACHE_KEY.prefix(lockChannel),
-                        ResourceType.CACHE_KEY.prefix(lockLatch),
-                        CHANNEL.prefix(own),
-                        CHANNEL.prefix(lockChannel))
-                .map(names -> new ResourceGrant(Action.READ_WRITE, names))
-                .toList();
+        return List.of(
+                new ResourceGrant(Action.READ_WRITE, ResourceType.CACHE_KEY.prefix(application + ":")),
+                new ResourceGrant(Action.READ_WRITE, CHANNEL.prefix(application + ":")));
+    }
+
+    @Override
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(PrivateCacheKind.KIND);
     }
 
     @Override
@@ -144,6 +140,8 @@ public final class CacheComponent implements Component<CacheConfig> {
                             threads, around, caches, () -> listener.bindError().isEmpty());
                     applications.complete(new ApplicationCaches(
                             node,
+                            config,
+                            factory.memory(),
                             shared,
                             (name, residency) -> factory.ofApplication(threads, around, name, residency)));
                     return shared.cluster();
@@ -152,19 +150,20 @@ public final class CacheComponent implements Component<CacheConfig> {
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
-        LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
-        node.services().offer(CacheClient.class, client);
-        node.services().offer(LocalClient.class, client);
+        ApplicationCaches caches = applications.join();
+        node.services().offer(CacheClient.class, new ComponentClient(caches));
+        node.services().offer(ApplicationCaches.class, caches);
+        node.api().serve(new PrivateCacheResource(node, config, caches));
 
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));
         CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,
-                applications.join(),
+                caches,
                 node.services().find(CacheVerifier.class),
                 libraries,
                 config.memory(),
-                Map.of("GET /keys", new AdminAuth(node).forUsers(new CacheKeysPage(client))));
+                Map.of("GET /keys", new AdminAuth(node).forUsers(new CacheKeysPage(caches))));
     }
 
     record Running(

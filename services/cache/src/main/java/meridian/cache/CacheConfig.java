@@ -70,6 +70,11 @@ public record CacheConfig(
                 warmStart);
     }
 
+    /** Returns whether some of the keys with this prefix are durable. */
+    boolean mayHaveDurableKeys(String prefix) {
+        return durable.stream().anyMatch(each -> each.startsWith(prefix) || prefix.startsWith(each));
+    }
+
     /** A command is held several times while it is decoded and passed on. */
     long clientLimit() {
         return Math.max(clientMemory, 6L * requestMax);

@@ -15,6 +15,7 @@ import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.CacheMemory;
 import meridian.cache.cluster.CacheScope;
 import meridian.cache.cluster.CacheThreads;
+import meridian.cache.cluster.Session;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Persistence;
 import meridian.cache.engine.Settings;
@@ -28,9 +29,6 @@ import meridian.component.NodeContext;
 
 /** Creates the parts of the shared cache and of the applications' caches. */
 record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
-    /** A key is moved in one command, although it may have grown through many. The router limits the commands of clients. */
-    private static final int MOVED_BYTES_MAX = 512 << 20;
-
     CacheAccess access(EventLoop loop) {
         CacheAccess rules = new CacheAccess(node.access(), this::audit, loop);
         rules.catchUp();
@@ -64,13 +62,12 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
     /** Creates a cache with one shard, which runs on the thread of the shared cache's first shard and so can use its commands. */
     ApplicationCaches.Instance ofApplication(
             CacheThreads threads, CacheCluster.Around shared, String application, Supplier<Residency> residency) {
-        CacheScope scope = new CacheScope("-" + application, residency, memory);
+        CacheScope scope = new CacheScope(ApplicationCaches.suffix(application), residency, memory);
         CacheAccess access = access(threads.control());
-        Bytes prefix = Bytes.utf8(ApplicationCaches.prefix(application));
-        access.refuseKeys(key -> !Bytes.wrap(key).startsWith(prefix)
-                ? Optional.of("ERR keys with a residency cannot be used together with others")
-                : Optional.of("ERR a key with a residency cannot be durable: see cache.persistence")
-                        .filter(_ -> hasDurableTag(key)));
+        access.limitGuestsTo(Bytes.utf8(ApplicationCaches.prefix(application)));
+        access.refuseKeys(key -> hasDurableTag(key)
+                ? Optional.of("ERR a key in the cache of an application cannot be durable: see cache.persistence")
+                : Optional.empty());
         Cache cache = new Cache(
                 shared.commands(),
                 new Settings(config.memory(), config.eviction()),
@@ -87,7 +84,7 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
                 config.warmStart());
         return create(
                 threads,
-                new CacheCluster.Around(shared.commands(), access, MOVED_BYTES_MAX, shared.clientMemory()),
+                new CacheCluster.Around(shared.commands(), access, shared.requestMax(), shared.clientMemory()),
                 List.of(cache),
                 layout,
                 scope,
@@ -106,8 +103,7 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
     Stream<DataFlow> flows(ResidencyTable table) {
         return table.restricted(ResourceType.APPLICATION).stream()
                 .map(ApplicationCaches::prefix)
-                .filter(prefix -> config.durable().stream()
-                        .anyMatch(durable -> durable.startsWith(prefix) || prefix.startsWith(durable)))
+                .filter(config::mayHaveDurableKeys)
                 .map(prefix -> new DataFlow(
                         ResourceType.NONE.id("The setting cache.durable"),
                         ResourceType.CACHE_KEY.id(prefix),
@@ -135,6 +131,9 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
                 files);
         node.access().onChange(cluster::pollSoon);
         return new ApplicationCaches.Instance(
-                cluster, (CacheAccess) around.rules(), new LocalClient(cluster, threads.of(0), MOVED_BYTES_MAX), files);
+                cluster,
+                (CacheAccess) around.rules(),
+                new LocalClient(cluster, threads.of(0), Session.NODE_REQUEST_BYTES_MAX),
+                files);
     }
 }

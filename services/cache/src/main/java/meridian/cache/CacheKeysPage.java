@@ -20,11 +20,13 @@ import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** The console's list of keys, with their types, TTLs and sizes. Like SCAN, it has those that the user may read. */
-record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {
+record CacheKeysPage(ApplicationCaches caches) implements AdminAuth.Page {
     private static final int SCANS_MAX = 200;
 
     @Override
     public AdminResponse respond(AdminRequest request, Caller caller) {
+        String application = request.parameter("application").orElse("");
+        LocalClient cache = application.isEmpty() ? caches.sharedClient() : caches.privateClient(application);
         String pattern = LocalClient.word(request.parameter("match").orElse("*"));
         String cursor = request.parameter("after").orElse("0");
         int limit = KeyJson.limit(request);
@@ -43,11 +45,11 @@ record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {
         } while (!cursor.equals("0") && keys.size() < limit && ++scans < SCANS_MAX);
 
         ObjectNode page = Json.object().put("next", cursor.equals("0") ? "" : cursor);
-        describe(caller, keys.stream().distinct().sorted().toList(), page.putArray("keys"));
+        describe(cache, caller, keys.stream().distinct().sorted().toList(), page.putArray("keys"));
         return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    private void describe(Caller caller, List<String> keys, ArrayNode rows) {
+    private static void describe(LocalClient cache, Caller caller, List<String> keys, ArrayNode rows) {
         Iterator<Object> replies = cache.execute(
                         caller,
                         keys.stream()

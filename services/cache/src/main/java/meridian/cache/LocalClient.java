@@ -11,11 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -26,43 +22,16 @@ import meridian.cache.cli.RespClient;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.Session;
 import meridian.cache.engine.ClientOrigin;
-import meridian.component.CacheClient;
 import meridian.server.Refusal;
 
 /** Sends commands through a session within the node, which routes and authorizes them as a client's. */
-record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) implements CacheClient {
+record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) {
     private static final long TIMEOUT_SECONDS = 10;
     private static final long RETRY_MILLIS = 50;
     private static final int REPLY_BYTES_MAX = 4 << 20;
 
     LocalClient(CacheCluster cluster, EventLoop loop) {
         this(cluster, loop, REPLY_BYTES_MAX);
-    }
-
-    @Override
-    public void write(Caller caller, Map<String, Optional<String>> values, Optional<Duration> timeToLive) {
-        List<List<String>> commands = new ArrayList<>();
-        values.forEach((key, value) -> {
-            List<String> words = new ArrayList<>(List.of(value.isPresent() ? "SET" : "DEL", word(key)));
-            value.map(LocalClient::word).ifPresent(words::add);
-            value.flatMap(_ -> timeToLive).ifPresent(ttl -> words.addAll(List.of("PX", Long.toString(ttl.toMillis()))));
-            commands.add(words);
-        });
-        for (Object reply : execute(caller, commands)) {
-            if (reply instanceof String text && text.startsWith("-")) {
-                throw new Refusal(REFUSED, "Failed to write to the cache: " + text.substring(1));
-            }
-        }
-    }
-
-    @Override
-    public long listLength(Caller caller, String key) {
-        String reply =
-                execute(caller, List.of(List.of("LLEN", word(key)))).getFirst().toString();
-        if (!reply.startsWith(":")) {
-            throw new Refusal(REFUSED, "Failed to read from the cache: " + reply.substring(1));
-        }
-        return Long.parseLong(reply.substring(1));
     }
 
     /** With one character per byte. */

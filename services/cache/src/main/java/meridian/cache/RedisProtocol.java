@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.Caller;
+import meridian.api.Releases;
 import meridian.base.Address;
 import meridian.component.ClientProtocol;
 import meridian.component.NodeContext;
@@ -19,6 +20,9 @@ import meridian.server.Refusal;
 
 /** How Redis clients find the cache. */
 final class RedisProtocol implements ClientProtocol {
+    /** While access control is off, an application logs in with this password, since its name selects its cache. */
+    static final String NO_PASSWORD = "no-password";
+
     @Override
     public String name() {
         return "redis";
@@ -32,10 +36,14 @@ final class RedisProtocol implements ClientProtocol {
     @Override
     public Map<String, String> variables(Target target) {
         Address address = target.addresses().getFirst();
-        String credentials = target.login()
-                .map(login -> URLEncoder.encode(login.user(), StandardCharsets.UTF_8)
-                                .replace("+", "%20") + ":" + login.token() + "@")
-                .orElse("");
+        String credentials = "";
+        if (target.login().isPresent()) {
+            Login login = target.login().get();
+            credentials = URLEncoder.encode(login.user(), StandardCharsets.UTF_8)
+                            .replace("+", "%20") + ":" + login.token() + "@";
+        } else if (target.application().isPresent()) {
+            credentials = Releases.ACCOUNT_PREFIX + target.application().get() + ":" + NO_PASSWORD + "@";
+        }
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("REDIS_URL", url(address, target.tls().isPresent()).replace("://", "://" + credentials));
         variables.put("REDIS_HOST", address.host());
@@ -69,10 +77,10 @@ final class RedisProtocol implements ClientProtocol {
 
     @Override
     public void reset(NodeContext node) {
-        Object reply = node.services()
-                .use(LocalClient.class)
-                .execute(Caller.ANONYMOUS, List.of(List.of("FLUSHALL")))
-                .getFirst();
-        Refusal.unless(reply.equals("+OK"), REFUSED, "Failed to empty the cache: " + reply);
+        for (LocalClient cache : node.services().use(ApplicationCaches.class).allClients()) {
+            Object reply = cache.execute(Caller.ANONYMOUS, List.of(List.of("FLUSHALL")))
+                    .getFirst();
+            Refusal.unless(reply.equals("+OK"), REFUSED, "Failed to empty the cache: " + reply);
+        }
     }
 }

@@ -15,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import meridian.api.ResourceGrant;
 import meridian.cache.cli.RespClient;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.Command;
@@ -29,11 +28,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.redisson.Redisson;
-import org.redisson.api.RLock;
-import org.redisson.api.RedissonClient;
-import org.redisson.client.RedisException;
-import org.redisson.config.Config;
 
 @Tag("node")
 @Timeout(120)
@@ -68,32 +62,6 @@ class AccessControlTest {
 
     private String asRoot(String line) {
         return commands.pipe("secret\nsecret\n", (line + " --user root").split(" ", -1));
-    }
-
-    @Test
-    void the_grants_of_an_application_cover_its_own_redisson_locks() {
-        List.of("user add app-shop", "role add shop", "user grant app-shop shop")
-                .forEach(this::asRoot);
-        for (ResourceGrant grant : new CacheComponent().applicationGrants("shop")) {
-            asRoot("role grant shop readwrite " + grant.names().replace("*", " --prefix") + " --on " + grant.on());
-        }
-        Config config = new Config().setUsername("app-shop").setPassword("secret");
-        config.useSingleServer()
-                .setAddress("redis://127.0.0.1:" + nodes.port(0))
-                .setConnectionMinimumIdleSize(1);
-        RedissonClient client = Redisson.create(config);
-        try {
-            RLock lock = client.getLock("shop:report");
-            lock.lock();
-            lock.unlock();
-
-            assertThat(lock.isLocked()).isFalse();
-            assertThatThrownBy(client.getLock("shopping:report")::forceUnlock)
-                    .isInstanceOf(RedisException.class)
-                    .hasMessageContaining("NOPERM");
-        } finally {
-            client.shutdown();
-        }
     }
 
     private String loginToken(String user) {

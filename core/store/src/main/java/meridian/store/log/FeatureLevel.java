@@ -28,6 +28,9 @@ public final class FeatureLevel {
     /** Adds the keys of services that version 1.0.0 lacks. No release lies between it and the previous addition. */
     public static final int NEW_PROCESS_KEYS = KAFKA_RECOVERY;
 
+    /** Adds the private caches of applications, in the same release. */
+    public static final int PRIVATE_CACHES = KAFKA_RECOVERY;
+
     /** The newest level that this version supports. */
     public static final int NEWEST = KAFKA_RECOVERY;
 

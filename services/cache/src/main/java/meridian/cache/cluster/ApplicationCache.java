@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import meridian.base.Bytes;
 
 /**
- * The cache that has the keys of one application, as a {@link Router} sees it.
+ * The cache that has the keys of one application, as a {@link Router} or a {@link CacheSelector} sees it.
  *
  * @param prefix of its keys
  * @param isOpen whether the keys have been moved here from the shared cache. Until then their commands wait
@@ -21,5 +21,14 @@ public record ApplicationCache(
         Supplier<Optional<String>> refusal) {
     public boolean has(byte[] key) {
         return Bytes.wrap(key).startsWith(prefix);
+    }
+
+    /** Returns the error reply while this node may not or cannot serve it. */
+    Optional<String> error() {
+        Optional<String> reason = refusal.get();
+        if (reason.isPresent()) {
+            return Optional.of("NOPERM " + reason.get());
+        }
+        return isDown.getAsBoolean() ? Optional.of(KeySlots.DOWN) : Optional.empty();
     }
 }

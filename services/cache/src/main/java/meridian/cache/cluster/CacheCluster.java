@@ -21,6 +21,7 @@ import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.CommandTable;
+import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Revocation;
 import meridian.cache.engine.Slot;
 import meridian.cache.engine.Topology;
@@ -56,6 +57,7 @@ public final class CacheCluster {
     private long commandsAtLastPoll;
     private volatile boolean checkingUse;
     private volatile List<ApplicationCache> applications = List.of();
+    private volatile @Nullable CacheSelector selector;
 
     /**
      * Dependencies of all client handlers.
@@ -438,7 +440,12 @@ public final class CacheCluster {
 
     /** Returns its shards, and those of the applications' caches. */
     public List<Cache> allCaches() {
-        return Stream.concat(caches.stream(), applications.stream().flatMap(each -> each.cluster().caches.stream()))
+        List<ApplicationCache> others = new ArrayList<>(applications);
+        if (selector != null) {
+            others.addAll(selector.caches());
+        }
+        return Stream.concat(caches.stream(), others.stream().flatMap(each -> each.cluster().caches.stream()))
+                .distinct()
                 .toList();
     }
 
@@ -449,12 +456,6 @@ public final class CacheCluster {
     /** Routes the keys of these applications to their own caches from now on. Clients have to reconnect for that. */
     public void setApplications(List<ApplicationCache> next) {
         Shards own = Objects.requireNonNull(cluster);
-        next.forEach(each -> threads.run(
-                0,
-                () -> each.cluster()
-                        .caches
-                        .getFirst()
-                        .broadcast((channel, text) -> own.broadcast.publish(caches.size(), channel, text))));
         applications = next;
         IntStream.range(0, caches.size())
                 .forEach(shard -> threads.run(shard, () -> {
@@ -463,6 +464,29 @@ public final class CacheCluster {
                             .forEach(client -> client.outlet().close());
                     own.relay.closeAll(shard);
                 }));
+    }
+
+    /** Sets whether the subscribers of this cache get what is published in that of an application. */
+    public void shareChannelsWith(CacheCluster application, boolean shares) {
+        Broadcast broadcast = Objects.requireNonNull(cluster).broadcast;
+        threads.run(
+                0,
+                () -> application.caches.getFirst().broadcast((channel, text) -> {
+                    if (shares) {
+                        broadcast.publish(caches.size(), channel, text);
+                    }
+                }));
+    }
+
+    public void setEviction(Eviction eviction) {
+        IntStream.range(0, caches.size())
+                .forEach(shard ->
+                        threads.run(shard, () -> caches.get(shard).settings().setEviction(eviction)));
+    }
+
+    /** From now on its clients may get a private cache instead of this one. */
+    public void selectWith(CacheSelector next) {
+        selector = next;
     }
 
     /** The node itself gets none, so that it can reach the keys that it has to move. */
@@ -477,12 +501,27 @@ public final class CacheCluster {
 
     /** Empty while the client cannot be served. */
     public Optional<ClientHandler> open(Session.Line client, Caller caller) {
+        CacheSelector known = selector;
+        if (known == null || caller instanceof Caller.Node) {
+            return openHere(client, caller);
+        }
+        // A client that closes its output after its commands gets replies only if it is not read before there is a
+        // primary.
+        boolean canServe = around.rules().isReady()
+                && (needsRouter() || isHere(0) || primary(0).isPresent());
+        return canServe ? Optional.of(known.open(client, caller)) : Optional.empty();
+    }
+
+    /** As {@link #open}, but always with this cache. */
+    Optional<ClientHandler> openHere(Session.Line client, Caller caller) {
         if (!around.rules().isReady()) {
             return Optional.empty();
         }
-        return caches.size() == 1 && !redirects() && applications.isEmpty()
-                ? open(0, client, caller)
-                : Optional.of(new Router(this, client, caller));
+        return needsRouter() ? Optional.of(new Router(this, client, caller)) : open(0, client, caller);
+    }
+
+    private boolean needsRouter() {
+        return caches.size() > 1 || redirects() || !applications.isEmpty();
     }
 
     Optional<ClientHandler> open(int shard, Session.Line client, Caller caller) {

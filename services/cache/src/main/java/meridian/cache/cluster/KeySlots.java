@@ -56,12 +56,7 @@ record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int li
             int slot = slot(args[key]);
             Optional<String> error = slot < Slot.COUNT
                     ? Optional.empty()
-                    : applications
-                            .get(slot - Slot.COUNT)
-                            .refusal()
-                            .get()
-                            .map("NOPERM "::concat)
-                            .or(() -> Optional.of(DOWN).filter(_ -> isDown(shard(slot))));
+                    : applications.get(slot - Slot.COUNT).error();
             if (error.isPresent()) {
                 return error;
             }

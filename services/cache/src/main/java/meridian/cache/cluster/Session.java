@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * does not read its replies is not read from until it does.
  */
 public final class Session implements ClientHandler, Client.Outlet {
+    /** The node moves a key in one command, although it may have grown through many. */
+    public static final int NODE_REQUEST_BYTES_MAX = 512 << 20;
+
     /** Replies are batched up to this many bytes. */
     private static final int TOGETHER_MAX = 256 << 10;
 
@@ -75,11 +78,12 @@ public final class Session implements ClientHandler, Client.Outlet {
         this.line = line;
 
         this.account = around.clientMemory().open(this::end, line);
+        int requestMax = caller instanceof Caller.Node ? NODE_REQUEST_BYTES_MAX : around.requestMax();
         this.repliesMax = Math.clamp(2L * around.requestMax(), Reply.BYTES_MAX, Integer.MAX_VALUE);
         this.outgoing = fresh();
         this.client = cache.connect(this);
-        this.commands = new CommandBatch(
-                around.requestMax(), batch -> client.database().keys().prefetch(batch));
+        this.commands =
+                new CommandBatch(requestMax, batch -> client.database().keys().prefetch(batch));
         this.unauthenticated = () -> cache.isUnauthenticated(client);
         client.setCaller(caller);
     }

@@ -2,6 +2,7 @@ package meridian.cache.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Args;
@@ -51,6 +52,20 @@ class CacheMemoryTest {
         }
 
         assertThat(application.databases().getFirst().keys().size()).isEqualTo(800);
+    }
+
+    @Test
+    void a_private_cache_has_what_it_has_reserved_and_the_shared_one_has_the_rest() {
+        memory.reserve(Map.of("-shop", TOTAL_BYTES / 4L));
+        fillShared(0);
+
+        for (int i = 0; i < 1000; i++) {
+            run(shared, "set", "key" + i, VALUE);
+            run(application, "set", "key" + i, VALUE);
+        }
+
+        assertThat(application.usedBytes()).isBetween(TOTAL_BYTES / 4L - 2000, TOTAL_BYTES / 4L + 2000);
+        assertThat(shared.usedBytes()).isBetween(TOTAL_BYTES * 3 / 4L - 2000, TOTAL_BYTES * 3 / 4L + 2000);
     }
 
     @Test
