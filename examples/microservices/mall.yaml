@@ -7,6 +7,8 @@ databases:
   stock:
   payments:
 
+cache:                    # a keyspace of its own, for Redisson
+
 topics:
   order-events: {partitions: 3}
 

@@ -30,7 +30,7 @@ class Outbox {
             @Value("${spring.application.name}") String service) {
         this.kafka = kafka;
         this.unsent = unsent;
-        this.lock = redisson.getLock("mall:outbox:" + service);
+        this.lock = redisson.getLock("outbox:" + service);
     }
 
     @Async

@@ -13,7 +13,7 @@ class Prices {
     private Catalog catalog;
 
     /** Returns null for an unknown item. */
-    @Cacheable(cacheNames = "mall:prices", unless = "#result == null")
+    @Cacheable(cacheNames = "prices", unless = "#result == null")
     Long of(String item) {
         return catalog.priceOf(item);
     }
