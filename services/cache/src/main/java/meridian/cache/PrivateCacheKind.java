@@ -78,6 +78,6 @@ public final class PrivateCacheKind extends ResourceKind<PrivateCacheKind.Spec, 
         if (observed.ready()) {
             return Optional.empty();
         }
-        return Optional.of("The application's keys are being moved into its cache, and must fit into its memory.");
+        return Optional.of("The application's keys are being moved into its cache.");
     }
 }

@@ -163,6 +163,30 @@ class PersistenceTest {
     }
 
     @Test
+    void scripts_and_transactions_that_have_begun_exceed_the_memory_only_a_little() {
+        try (CacheNodes nodes = start("persistence: always, memory: 1MiB");
+                RespClient client = nodes.client(0)) {
+            String grow = "redis.call('del', 'none') return redis.call('set', ARGV[1], string.rep('x', 1000000))";
+            Object reply = "";
+            for (int i = 0; i < 20; i++) {
+                reply = client.request("eval", grow, "0", "k" + i);
+            }
+            assertThat(reply).asString().contains("the cache is full; its writes were rolled back");
+            assertThat(client.request("dbsize")).asString().matches(":[45]");
+
+            client.request("flushall");
+            client.request("multi");
+            for (int i = 0; i < 20; i++) {
+                client.request("setrange", "k" + i, "400000", "x");
+            }
+            assertThat(((List<?>) client.request("exec")).getLast()).asString().startsWith("-OOM");
+            assertThat(client.request("dbsize")).asString().matches(":1[1-4]");
+            assertThat(client.request("eval", "return redis.call('del', 'k0')", "0"))
+                    .isEqualTo(":1");
+        }
+    }
+
+    @Test
     @Tag("long")
     void a_full_disk_refuses_all_writes_but_deletes() {
         try (CacheNodes nodes = start("persistence: always")) {

@@ -243,6 +243,25 @@ class PrivateCacheTest {
     }
 
     @Test
+    void keys_that_do_not_fit_are_moved_all_the_same_if_none_may_be_evicted() throws IOException {
+        apply("name: jobs\n");
+        String token = tokenOf("jobs");
+        try (RespClient before = login(0, token)) {
+            for (int i = 0; i < 30; i++) {
+                before.request("set", "jobs:" + i, "x".repeat(100_000));
+            }
+        }
+
+        apply("name: jobs\ncache: {memory: 1MiB, eviction: noeviction}\n");
+
+        try (RespClient after = login(1, token)) {
+            assertThat(after.request("dbsize")).isEqualTo(":30");
+            assertThat(after.request("set", "more", "x")).asString().startsWith("-OOM");
+        }
+        commands.done("cache private delete jobs --yes --user root");
+    }
+
+    @Test
     void a_pipeline_reaches_the_keys_with_the_applications_prefix_if_its_owner_may() {
         CacheClient cache = nodes.cluster().node(1).services().use(CacheClient.class);
         Map<String, Optional<String>> values = Map.of("shop:total", Optional.of("7"));

@@ -28,6 +28,7 @@ public final class Cache {
 
     private static final byte[] REMOVE = "del".getBytes(StandardCharsets.US_ASCII);
     private static final int SECOND = 1000;
+    private static final long EXCESS_BYTES_MIN = 4 << 20;
 
     /** A larger buffer for the replies of replicated commands is not reused. */
     private static final int DISCARDED_BYTES_MAX = 4 << 10;
@@ -356,7 +357,7 @@ public final class Cache {
             if (writes && frame.isClients()) {
                 listener.admit(command);
             }
-            admission.require(command, frame, writes);
+            admission.require(client, command, frame, writes);
             Call call = new Call(this, client, command, args, reply, frame);
             execute(call, command, frame);
             if (writes && frame != Call.Frame.REPEAT && reply.isGoodSince(length)) {
@@ -619,6 +620,12 @@ public final class Cache {
             used += database.keys().liveBytes();
         }
         return used;
+    }
+
+    /** Returns whether it exceeds its memory by more than a script or a transaction that has begun is allowed to. */
+    public boolean isFarOverLimit() {
+        long limit = settings.memory();
+        return usedBytes() - limit > Math.max(limit / 4, EXCESS_BYTES_MIN);
     }
 
     /** Returns false if memory is full and nothing can be evicted. */

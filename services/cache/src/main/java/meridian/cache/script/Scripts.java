@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.Hashes;
 import meridian.cache.data.UndoLog;
+import meridian.cache.engine.Cache;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
@@ -272,12 +273,17 @@ final class Scripts {
         environment.debuglib = limits;
         environment.setmetatable(Protection.METATABLE);
         Database selected = call.db();
+        Cache cache = call.cache();
+        long usedBefore = cache.usedBytes();
         try {
             UndoLog.atomically(() -> limits.enforce(() -> redis.serve(() -> {
                 try {
                     body.accept(environment, redis);
                 } catch (LuaError e) {
                     call.reply().error(message(e, name));
+                }
+                if (cache.persistence().isEnabled() && cache.isFarOverLimit() && cache.usedBytes() > usedBefore) {
+                    throw new Limits.Exceeded("Script aborted: the cache is full");
                 }
             })));
         } catch (Limits.Exceeded e) {
