@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Disk;
 import meridian.base.Encryption;
+import meridian.base.Environment;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.cli.local.ClusterPlan;
@@ -20,6 +21,7 @@ import meridian.cli.local.NodeFile;
 import meridian.command.ExitCode;
 import meridian.component.Component;
 import meridian.node.DataFolder;
+import meridian.node.NodeConfig;
 import meridian.terminal.Terminal;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -297,6 +299,17 @@ class MainTest {
 
         assertThat(execute("up", "--rejoin=n1")).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err()).contains("n1 is the only node");
+    }
+
+    @Test
+    void deleting_a_nodes_data_includes_the_caches_of_applications() {
+        NodeConfig node = NodeConfig.read("node: {id: n1, data: n1}", home, Components.ALL);
+        DataFolder.open(node, Environment.ofMachine()).close();
+        disk.replace(home.resolve("n1/cache-shop/shard-0-of-1.aof"), new byte[1]);
+
+        DataFolder.delete(node, disk);
+
+        assertThat(disk.list(home.resolve("n1"))).isEmpty();
     }
 
     @Test

@@ -26,6 +26,11 @@ public interface Component<C> {
     /** Returns the description of its configuration section, for the guide. */
     String meaning();
 
+    /** Returns whether an entry of the node's data folder is its own, and so is deleted with the node's data. */
+    default boolean ownsFolder(String folder) {
+        return folder.equals(name());
+    }
+
     /** Returns whether it is outside the compatibility promise. {@code docs/reference/stability.md} has the criteria. */
     default boolean isPreview() {
         return false;

@@ -230,7 +230,12 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(DUPLICATE));
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
-        node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
+        for (Path entry : disk.list(path)) {
+            String name = String.valueOf(entry.getFileName());
+            if (node.componentTypes().stream().anyMatch(component -> component.ownsFolder(name))) {
+                disk.delete(entry);
+            }
+        }
         disk.list(path).stream().filter(DataFolder::isOwn).forEach(disk::delete);
     }
 

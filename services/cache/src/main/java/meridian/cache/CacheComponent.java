@@ -112,6 +112,12 @@ public final class CacheComponent implements Component<CacheConfig> {
                 Chart.share("cacheHits", "Cache hit rate", hits, hits.and("meridian.cache.misses")));
     }
 
+    /** The cache of each application has a folder too. */
+    @Override
+    public boolean ownsFolder(String folder) {
+        return folder.equals(name()) || folder.startsWith(name() + ApplicationCaches.suffix(""));
+    }
+
     @Override
     public RunningComponent start(CacheConfig config, NodeContext node) {
         if (config.startup() == Startup.NEVER) {
