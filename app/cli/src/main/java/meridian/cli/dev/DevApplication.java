@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import meridian.base.Bytes;
 import meridian.base.Disk;
@@ -16,13 +17,14 @@ import meridian.command.Failure;
 import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 
 /** The application file of {@code meridian dev --app}. */
 record DevApplication(Path file, Installation installation, Screen screen, Disk disk) {
     /** Adds the settings that its sections need to the node's configuration. */
     void configure(ObjectNode configuration) {
-        Set<String> sections = sections();
+        Set<String> sections = read().entries().keySet();
         for (Component<?> component : installation.components()) {
             component.resources().stream()
                     .filter(kind -> !Collections.disjoint(sections, kind.sections()))
@@ -31,11 +33,15 @@ record DevApplication(Path file, Installation installation, Screen screen, Disk 
         }
     }
 
-    private Set<String> sections() {
+    /** Returns nothing for a file without a name, which {@code apply} will report. */
+    Optional<String> name() {
+        Tree name = read().find("name");
+        return name.isValue() ? Optional.of(name.text()) : Optional.empty();
+    }
+
+    private Tree read() {
         try {
-            return YamlText.parseUntrusted(Bytes.wrap(disk.read(file)).toUtf8())
-                    .entries()
-                    .keySet();
+            return YamlText.parseUntrusted(Bytes.wrap(disk.read(file)).toUtf8());
         } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(file, e), e);
         }

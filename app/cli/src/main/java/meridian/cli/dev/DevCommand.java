@@ -233,6 +233,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
                 unlisted.get(),
                 choose.port(ADMIN, ADMIN_PORT, 1),
                 advertisedHost(),
+                application().flatMap(DevApplication::name),
                 this::values);
     }
 

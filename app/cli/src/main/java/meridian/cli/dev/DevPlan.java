@@ -23,6 +23,7 @@ import meridian.server.Json;
  *
  * @param served the selected protocols
  * @param client the client port, which commands need even if its protocol is not selected
+ * @param application the name in the file of {@code --app}
  * @param options the values of the protocols' own options
  */
 record DevPlan(
@@ -32,6 +33,7 @@ record DevPlan(
         Address peer,
         Address admin,
         String advertisedHost,
+        Optional<String> application,
         Function<ClientProtocol.DevOption, List<String>> options) {
     static final String NODE = "dev";
 
@@ -99,7 +101,8 @@ record DevPlan(
         Map<String, String> all = new LinkedHashMap<>();
         served.forEach(each -> all.putAll(settings.apply(
                 each.protocol,
-                new ClientProtocol.Target(List.of(advertised(each.listen)), Optional.empty(), Optional.empty()))));
+                new ClientProtocol.Target(
+                        List.of(advertised(each.listen)), Optional.empty(), Optional.empty(), application))));
         return all;
     }
 
