@@ -1,6 +1,7 @@
 package meridian.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -98,6 +99,31 @@ class ResidencyTest {
                 assertThat(client.request("scan", "0", "match", "o*")).isEqualTo(List.of("$0", List.of("$other")));
             }
 
+            assertOnlyInEu(cluster);
+        }
+    }
+
+    @Test
+    void a_residency_does_not_open_a_private_cache_to_other_clients() {
+        try (TestCluster cluster = start("cache: {persistence: always}")) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            String application = "name: shop\nsurvive: none\nresidency: [eu]\ncache:\n";
+            commands.done("apply " + file(application));
+            Address address = new Address("127.0.0.1", cluster.port(US, "cache"));
+            try (RespClient own = new RespClient(SocketFactory.getDefault(), address);
+                    RespClient other = new RespClient(SocketFactory.getDefault(), address)) {
+                own.request("auth", "app-shop", "no-password");
+                assertThat(own.request("set", "session", MARKER)).isEqualTo("+OK");
+
+                assertThat(other.request("keys", "*")).isEqualTo(List.of());
+                assertThat(other.request("flushall")).isEqualTo("+OK");
+                assertThat(other.request("set", "shop:a", MARKER)).asString().contains("belongs to the private cache");
+                assertThat(own.request("get", "session")).isEqualTo("$" + MARKER);
+
+                commands.done("apply " + file(application + "residency-strict: true"));
+
+                assertThatThrownBy(own::read).hasMessageContaining("the connection was closed");
+            }
             assertOnlyInEu(cluster);
         }
     }

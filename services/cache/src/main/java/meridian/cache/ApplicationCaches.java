@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +49,8 @@ import meridian.server.Refusal;
  * <ul>
  *   <li>It has a <b>residency</b>. The shared cache then routes the keys with its prefix there, for all clients, and the other
  *       regions erase them from their files. It keeps that cache until it is deleted.
- *   <li>It declares a <b>private cache</b>. The connections of its user then go there, with all their keys and channels.
+ *   <li>It declares a <b>private cache</b>. The connections of its user then go there, with all their keys and channels,
+ *       and those of other users do not.
  * </ul>
  *
  * <p>In both cases the leader first moves the keys with its prefix out of the shared cache.
@@ -74,8 +77,12 @@ final class ApplicationCaches implements AutoCloseable {
     private final Rpc<Boolean, Boolean> disconnect;
     private final Map<String, Instance> instances = new ConcurrentSkipListMap<>();
     private final List<Runnable> unwatch;
+
+    /** The deleted caches whose files have been rewritten. Only the job {@code erase-keys} uses it. */
+    private final Set<String> erasedFiles = new HashSet<>();
+
     private volatile Map<String, Residency> moved = Map.of();
-    private volatile Map<String, Residency> routed = Map.of();
+    private volatile Map<String, Residency> residencies = Map.of();
     private volatile Map<String, PrivateCacheKind.Spec> specs = Map.of();
 
     /** All applications that have a cache, for either reason. */
@@ -160,19 +167,35 @@ final class ApplicationCaches implements AutoCloseable {
         all.forEach(this::start);
         moved.forEach(this::start);
         wanted = all;
-        boolean routesChange = !restricted.equals(routed);
+        boolean routesChange = !restricted.equals(residencies)
+                || restricted.keySet().stream().anyMatch(name -> declared.containsKey(name) != specs.containsKey(name));
         if (routesChange) {
-            routed = restricted;
+            residencies = restricted;
             findDown();
-            List<ApplicationCache> caches =
-                    restricted.keySet().stream().sorted().map(this::view).toList();
-            shared.access.refuseKeys(key -> Optional.of("ERR the key has a residency, so a script must declare it")
-                    .filter(_ -> caches.stream().anyMatch(each -> each.has(key))));
-            shared.cluster.setApplications(caches);
+            route(declared.keySet());
         }
         if (routesChange || !declared.equals(specs)) {
             configure(declared);
         }
+    }
+
+    /** Keeps the keys with a residency out of the shared cache. Its clients are routed to them, unless their cache is private. */
+    private void route(Set<String> privateOnes) {
+        List<ApplicationCache> routed = new ArrayList<>();
+        List<ApplicationCache> hidden = new ArrayList<>();
+        for (String name : new TreeSet<>(residencies.keySet())) {
+            (privateOnes.contains(name) ? hidden : routed).add(view(name));
+        }
+        shared.access.refuseKeys(key -> {
+            if (routed.stream().anyMatch(each -> each.has(key))) {
+                return Optional.of("ERR the key has a residency, so a script must declare it");
+            }
+            if (hidden.stream().anyMatch(each -> each.has(key))) {
+                return Optional.of("ERR the key has a residency, and belongs to the private cache of its application");
+            }
+            return Optional.empty();
+        });
+        shared.cluster.setApplications(routed);
     }
 
     private ApplicationCache view(String name) {
@@ -226,7 +249,7 @@ final class ApplicationCaches implements AutoCloseable {
     void deletePrivate(String name) {
         node.state().update(specRow(name)::delete);
         disconnect.callAll(true, TIMEOUT).join();
-        if (routed.containsKey(name)) {
+        if (residencies.containsKey(name)) {
             flush(name);
         } else {
             // The leader empties it, and must not do so after it has been declared again.
@@ -282,7 +305,7 @@ final class ApplicationCaches implements AutoCloseable {
     }
 
     private void findDown() {
-        down = routed.entrySet().stream()
+        down = residencies.entrySet().stream()
                 .filter(each -> node.cluster()
                         .nodes(member -> member.isAlive() && each.getValue().allows(member.site()))
                         .isEmpty())
@@ -333,7 +356,21 @@ final class ApplicationCaches implements AutoCloseable {
         return !moved.keySet().containsAll(wanted.keySet());
     }
 
+    /** Rewrites the files of the caches that were deleted, once each. Nothing else would, since they get no more writes. */
+    private void eraseDeleted() {
+        instances.forEach((name, instance) -> {
+            if (wanted.containsKey(name) || moved.containsKey(name)) {
+                erasedFiles.remove(name);
+            } else if (!erasedFiles.contains(name)
+                    && CacheMetrics.keys(instance.cluster.caches()) == 0
+                    && instance.files.map(PersistentCache::erase).orElse(true)) {
+                erasedFiles.add(name);
+            }
+        });
+    }
+
     private void erase() {
+        eraseDeleted();
         NodeId self = node.links().self();
         for (String name : moved.keySet()) {
             if (node.residencies().allowsHere(id(name)) || node.restore().isPending()) {
@@ -357,7 +394,7 @@ final class ApplicationCaches implements AutoCloseable {
 
     /** See {@link RunningComponent#storedResources}. */
     List<ResourceId> stored() {
-        return routed.keySet().stream()
+        return residencies.keySet().stream()
                 .filter(name -> erasedRow(name).get().isEmpty()
                         || instance(name).cluster.isOn(node.links().self())
                         || instance(name).files.filter(PersistentCache::hasCopy).isPresent())

@@ -57,7 +57,9 @@ record CacheStatus(
         }
         if (caches.stream().anyMatch(CacheStatus::isFull)) {
             status = status.with(
-                    Problem.warning("The cache is full and refuses new data", "Delete keys, or raise cache.memory."));
+                    Problem.warning(
+                            "The cache is full and refuses new data",
+                            "Delete keys, or raise cache.memory. For an application in `meridian cache private list`, raise the memory in its file."));
         }
         return status;
     }

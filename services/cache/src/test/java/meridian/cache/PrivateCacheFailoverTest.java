@@ -4,7 +4,10 @@ import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import meridian.base.Machine;
 import meridian.cache.cli.RespClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,24 @@ class PrivateCacheFailoverTest {
             await("$1", () -> request(nodes, 1, "get", "job"));
             assertThat(nodes.request(1, "exists", "job")).isEqualTo(":0");
         }
+    }
+
+    @Test
+    void a_deleted_one_leaves_no_values_in_the_files() {
+        try (CacheNodes nodes = CacheNodes.start("persistence: always", "local")) {
+            nodes.commands().done("cache private create shop");
+            await("+OK", () -> request(nodes, 0, "set", "card", "q7zk3vx9w2jh"));
+            Path folder = nodes.cluster().dataFolder(0).resolve("cache-shop");
+            assertThat(contents(folder)).contains("q7zk3vx9w2jh");
+
+            nodes.commands().done("cache private delete shop --yes");
+
+            await(false, () -> contents(folder).contains("q7zk3vx9w2jh"));
+        }
+    }
+
+    private static String contents(Path folder) {
+        return new String(Machine.disk().read(folder.resolve("shard-0-of-1.aof")), StandardCharsets.ISO_8859_1);
     }
 
     @ParameterizedTest

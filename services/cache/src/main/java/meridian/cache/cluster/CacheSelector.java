@@ -46,7 +46,7 @@ public final class CacheSelector {
         var _ = closeOutdated();
     }
 
-    /** Returns the tasks that close the connections to a cache that is no longer their user's. */
+    /** Returns the tasks that close the connections to a cache that is no longer their user's, or that this node may no longer serve. */
     public List<Future<?>> closeOutdated() {
         List<Future<?>> tasks = new ArrayList<>();
         for (Selection selection : selections) {
@@ -67,11 +67,6 @@ public final class CacheSelector {
         Selection selection = new Selection(client, caller);
         selections.add(selection);
         return selection;
-    }
-
-    private CacheCluster cacheOf(String user) {
-        ApplicationCache own = byUser.get(user);
-        return own == null ? shared : own.cluster();
     }
 
     /** Returns the user that {@code AUTH} or {@code HELLO} would log in, and nothing for another command. */
@@ -183,9 +178,14 @@ public final class CacheSelector {
         }
 
         void closeIfOutdated() {
-            if (handler != null
-                    && !ended
-                    && !cacheOf(Objects.requireNonNull(user)).equals(cache)) {
+            if (handler == null) {
+                return;
+            }
+            ApplicationCache own = byUser.get(Objects.requireNonNull(user));
+            boolean isCurrent = own == null
+                    ? shared.equals(cache)
+                    : own.cluster().equals(cache) && own.refusal().get().isEmpty();
+            if (!isCurrent) {
                 end();
                 client.close();
             }

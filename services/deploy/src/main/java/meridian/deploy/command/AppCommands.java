@@ -254,7 +254,7 @@ public final class AppCommands {
     private static final class Delete extends OfApplication {
         @Option(
                 names = "--keep-data",
-                description = "Keep its databases, spaces, topics, queues, buckets and pipelines.")
+                description = "Keep its databases, private cache, spaces, topics, queues, buckets and pipelines.")
         private boolean keepData;
 
         @Mixin
