@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -143,7 +144,7 @@ class PrivateCacheTest {
 
     @Test
     void a_login_that_arrives_in_pieces_and_with_further_commands_selects_the_cache() throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", nodes.port(1))) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), nodes.port(1))) {
             socket.setTcpNoDelay(true);
             byte[] login = RespClient.encode(List.of("auth", "app-shop", shop));
             for (int i = 0; i < login.length - 1; i++) {
@@ -201,7 +202,7 @@ class PrivateCacheTest {
                     client.getLock("plain"),
                     client.getFairLock("fair"),
                     client.getReadWriteLock("both").readLock())) {
-                lock.lock();
+                assertThat(lock.tryLock()).isTrue();
                 lock.unlock();
                 assertThat(lock.isLocked()).isFalse();
             }
