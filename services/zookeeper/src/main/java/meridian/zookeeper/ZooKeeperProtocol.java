@@ -42,12 +42,12 @@ final class ZooKeeperProtocol implements ClientProtocol {
     /** Makes it the registry of Dubbo, which keeps all its znodes below the one of its group. */
     @Override
     public Map<String, String> springProperties(Target target) {
+        Map<String, String> properties = new TreeMap<>();
         if (hasOwnRegistry(target)) {
-            return Map.of();
+            return properties;
         }
         List<String> hosts = hosts(target);
         String others = String.join(",", hosts.subList(1, hosts.size()));
-        Map<String, String> properties = new TreeMap<>();
         properties.put(
                 "dubbo.registry.address",
                 "zookeeper://" + hosts.getFirst() + (others.isEmpty() ? "" : "?backup=" + others));
