@@ -302,10 +302,12 @@ class MainTest {
     }
 
     @Test
-    void deleting_a_nodes_data_includes_the_caches_of_applications() {
+    void deleting_a_nodes_data_includes_the_files_that_are_not_named_after_their_components() {
         NodeConfig node = NodeConfig.read("node: {id: n1, data: n1}", home, Components.ALL);
         DataFolder.open(node, Environment.ofMachine()).close();
-        disk.replace(home.resolve("n1/cache-shop/shard-0-of-1.aof"), new byte[1]);
+        for (String file : List.of("cache-shop/shard-0-of-1.aof", "builds/shop-1/app.jar", "pending-shards.json")) {
+            disk.replace(home.resolve("n1").resolve(file), new byte[1]);
+        }
 
         DataFolder.delete(node, disk);
 

@@ -27,8 +27,8 @@ public interface Component<C> {
     String meaning();
 
     /** Returns whether an entry of the node's data folder is its own, and so is deleted with the node's data. */
-    default boolean ownsFolder(String folder) {
-        return folder.equals(name());
+    default boolean ownsEntry(String entry) {
+        return entry.equals(name());
     }
 
     /** Returns whether it is outside the compatibility promise. {@code docs/reference/stability.md} has the criteria. */

@@ -232,7 +232,7 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(Quarantine.NAME));
         for (Path entry : disk.list(path)) {
             String name = String.valueOf(entry.getFileName());
-            if (node.componentTypes().stream().anyMatch(component -> component.ownsFolder(name))) {
+            if (node.componentTypes().stream().anyMatch(component -> component.ownsEntry(name))) {
                 disk.delete(entry);
             }
         }

@@ -24,6 +24,11 @@ public final class BackupComponent implements Component<BackupConfig> {
     }
 
     @Override
+    public boolean ownsEntry(String entry) {
+        return entry.equals(name()) || entry.equals(ShardRestore.FILE);
+    }
+
+    @Override
     public BackupConfig configure(Fields section) {
         return BackupConfig.read(section);
     }
