@@ -41,7 +41,7 @@ public abstract class ResourceKind<S, T> {
         STATELESS,
         /** It is a definition of which an application has one, with the application's name. */
         SINGLE,
-        /** As {@link #SINGLE}, but it holds data. */
+        /** An application has one, with the application's name. It holds data, so deleting it needs a confirmation. */
         SINGLE_DATA,
         /** As {@link #SINGLE}, but its keys are sections of the file, and its resource is {@link Releases}. */
         RELEASE

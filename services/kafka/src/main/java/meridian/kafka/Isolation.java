@@ -12,10 +12,10 @@ import meridian.cluster.ClusterMember.Liveness;
  * would stay for minutes, and get neither messages nor acknowledgements. When it refuses them, they ask the other brokers.
  */
 final class Isolation {
-    /** By then the others have stopped waiting for this broker, and a short stall has ended. */
+    /** A broker refuses clients once it has been cut off for this long. A short stall is over by then, and its partitions have new leaders. */
     static final Duration BEGIN = Duration.ofSeconds(10);
 
-    /** A client that has not moved by then reaches no other broker, so it may read what this one has. */
+    /** A broker accepts clients again once it has been cut off for this long, since those that are left reach no other broker. */
     static final Duration END = Duration.ofMinutes(1);
 
     private OptionalLong sinceNanos = OptionalLong.empty();

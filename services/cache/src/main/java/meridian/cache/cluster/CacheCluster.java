@@ -512,7 +512,7 @@ public final class CacheCluster {
         return canServe ? Optional.of(known.open(client, caller)) : Optional.empty();
     }
 
-    /** As {@link #open}, but always with this cache. */
+    /** Connects a client to this cache, whatever its login. Returns nothing while the client cannot be served. */
     Optional<ClientHandler> openHere(Session.Line client, Caller caller) {
         if (!around.rules().isReady()) {
             return Optional.empty();
