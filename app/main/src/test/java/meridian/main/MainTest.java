@@ -302,16 +302,17 @@ class MainTest {
     }
 
     @Test
-    void deleting_a_nodes_data_includes_the_files_that_are_not_named_after_their_components() {
+    void deleting_a_nodes_data_includes_the_files_of_all_components() {
         NodeConfig node = NodeConfig.read("node: {id: n1, data: n1}", home, Components.ALL);
         DataFolder.open(node, Environment.ofMachine()).close();
-        for (String file : List.of("cache-shop/shard-0-of-1.aof", "builds/shop-1/app.jar", "pending-shards.json")) {
+        for (String file :
+                List.of("kafka/log", "cache-shop/shard-0-of-1.aof", "builds/shop-1/app.jar", "pending-shards.json")) {
             disk.replace(home.resolve("n1").resolve(file), new byte[1]);
         }
 
         DataFolder.delete(node, disk);
 
-        assertThat(disk.list(home.resolve("n1"))).isEmpty();
+        assertThat(disk.walk(home.resolve("n1"))).isEmpty();
     }
 
     @Test

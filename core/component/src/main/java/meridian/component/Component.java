@@ -26,9 +26,12 @@ public interface Component<C> {
     /** Returns the description of its configuration section, for the guide. */
     String meaning();
 
-    /** Returns whether an entry of the node's data folder is its own, and so is deleted with the node's data. */
-    default boolean ownsEntry(String entry) {
-        return entry.equals(name());
+    /**
+     * Returns whether it keeps data under this name in the node's data folder, besides the folder with its own name. Both are
+     * deleted with the node's data.
+     */
+    default boolean alsoOwns(String entry) {
+        return false;
     }
 
     /** Returns whether it is outside the compatibility promise. {@code docs/reference/stability.md} has the criteria. */

@@ -230,10 +230,11 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(DUPLICATE));
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
-        for (Path entry : disk.list(path)) {
-            String name = String.valueOf(entry.getFileName());
-            if (node.componentTypes().stream().anyMatch(component -> component.ownsEntry(name))) {
-                disk.delete(entry);
+        node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
+        for (Path file : disk.walk(path)) {
+            Path entry = path.relativize(file).getName(0);
+            if (node.componentTypes().stream().anyMatch(component -> component.alsoOwns(entry.toString()))) {
+                disk.delete(path.resolve(entry));
             }
         }
         disk.list(path).stream().filter(DataFolder::isOwn).forEach(disk::delete);

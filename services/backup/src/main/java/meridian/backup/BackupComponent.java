@@ -24,8 +24,8 @@ public final class BackupComponent implements Component<BackupConfig> {
     }
 
     @Override
-    public boolean ownsEntry(String entry) {
-        return entry.equals(name()) || entry.equals(ShardRestore.FILE);
+    public boolean alsoOwns(String entry) {
+        return entry.equals(ShardRestore.FILE);
     }
 
     @Override

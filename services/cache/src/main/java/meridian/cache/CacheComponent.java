@@ -114,8 +114,8 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     /** The cache of each application has a folder too. */
     @Override
-    public boolean ownsEntry(String entry) {
-        return entry.equals(name()) || entry.startsWith(name() + ApplicationCaches.suffix(""));
+    public boolean alsoOwns(String entry) {
+        return entry.startsWith(name() + ApplicationCaches.suffix(""));
     }
 
     @Override

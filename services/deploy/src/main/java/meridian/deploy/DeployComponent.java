@@ -10,6 +10,7 @@ import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.deploy.build.BuildCache;
 import meridian.deploy.command.AppCommands;
 import meridian.deploy.command.SecretCommands;
 import meridian.deploy.spec.ProgramsKind;
@@ -32,6 +33,11 @@ public final class DeployComponent implements Component<DeployConfig> {
     @Override
     public boolean isPreview() {
         return true;
+    }
+
+    @Override
+    public boolean alsoOwns(String entry) {
+        return entry.equals(BuildCache.FOLDER);
     }
 
     @Override

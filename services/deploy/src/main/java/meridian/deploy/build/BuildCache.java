@@ -24,6 +24,9 @@ import meridian.server.Tasks;
 
 /** The unpacked builds on this node. It starts empty, since their files are not synced, and so may be damaged after a power loss. */
 public final class BuildCache implements AutoCloseable {
+    /** The builds are unpacked into this folder of the node's data folder. */
+    public static final String FOLDER = "builds";
+
     /** Each reads 12 MiB ahead, and a release may have forty builds. */
     private static final int UNPACKING_MAX = 2;
 
@@ -45,7 +48,7 @@ public final class BuildCache implements AutoCloseable {
         this.node = node;
         this.disk = node.environment().disk();
         this.store = store;
-        Path own = node.folder().resolve("builds").toAbsolutePath();
+        Path own = node.folder().resolve(FOLDER).toAbsolutePath();
         disk.delete(own);
         this.folder =
                 forOtherUser ? Path.of(System.getProperty("java.io.tmpdir"), "meridian-builds-" + randomName()) : own;
