@@ -19,6 +19,7 @@ import meridian.server.HttpCall;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
 import meridian.testkit.Await;
+import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +81,23 @@ class ReleasesTest {
         assertThat(responses).containsOnly("200 one");
         assertThat(app.instances("web")).map(InstanceStatus::pid).containsExactly(pid);
         assertThat(commands.done("diff " + app.file(web("")))).contains("+ services.web.build");
+    }
+
+    @Test
+    void a_service_that_stops_first_can_keep_a_fixed_port_and_loses_no_request_in_a_release_or_a_rollback() {
+        // It needs more than half of the quota, so no second instance would fit either.
+        String alone = web("update-order: stop-first, memory: 300MiB, env: {FIXED_PORT: %1$d}, sandbox: {ports: [%1$d]}"
+                .formatted(FreePorts.take(1)));
+        app.deploy("one", alone);
+
+        List<String> responses = app.underLoad(() -> {
+            assertThat(app.deploy("two", alone)).contains("Release 2 of \"shop\" is healthy.");
+            assertThat(app.failToDeploy("crash", alone)).contains("was rolled back");
+            assertThat(app.get("/")).isEqualTo("two");
+        });
+
+        assertThat(responses).containsOnly("200 one", "200 two");
+        assertThat(commands.done("app logs shop")).doesNotContain("EADDRINUSE");
     }
 
     @Test

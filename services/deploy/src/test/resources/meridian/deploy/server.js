@@ -5,6 +5,10 @@ if (version === "crash" || process.env.API_KEY === "rejected-key") {
   console.error("the configuration is wrong");
   process.exit(7);
 }
+// With this port it cannot run twice on a machine.
+if (process.env.FIXED_PORT) {
+  require("node:net").createServer().listen(process.env.FIXED_PORT, "127.0.0.1");
+}
 require("node:http")
   .createServer((request, response) => {
     const [, what, name] = request.url.split("/");

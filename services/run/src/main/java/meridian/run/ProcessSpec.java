@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The keys, their parser and their stored form are all in this file, so that a new key is declared in one place.
  */
 public record ProcessSpec(
-        List<String> command, Map<String, String> env, Health health, Limits limits, Timeouts timeouts) {
+        List<String> command,
+        Map<String, String> env,
+        Health health,
+        Limits limits,
+        Timeouts timeouts,
+        UpdateOrder updateOrder) {
     /** The value of {@link Limits#memoryBytes} for a process without a limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -38,6 +43,23 @@ public record ProcessSpec(
         JOB,
         /** The process of an autoscaling target, which lacks the keys that only applications have. */
         TARGET
+    }
+
+    /** Says whether an instance and its replacement may run at the same time. */
+    public enum UpdateOrder {
+        START_FIRST,
+        STOP_FIRST;
+
+        private static UpdateOrder read(Fields fields, Role role) {
+            if (role != Role.SERVICE) {
+                return START_FIRST;
+            }
+            return fields.value(
+                    "update-order",
+                    Kind.oneOf(UpdateOrder.class),
+                    "start-first",
+                    "With stop-first the old instances end before new ones start, and the gateway holds requests meanwhile.");
+        }
     }
 
     /**
@@ -164,16 +186,21 @@ public record ProcessSpec(
                         "Environment variables. $(NAME) stands for a secret, or a variable that the node sets."),
                 Health.read(fields, role),
                 Limits.read(fields, role, defaultMemoryBytes),
-                Timeouts.read(fields, role));
+                Timeouts.read(fields, role),
+                UpdateOrder.read(fields, role));
     }
 
     public ProcessSpec withCommand(List<String> other) {
-        return new ProcessSpec(other, env, health, limits, timeouts);
+        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder);
     }
 
     /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
     public boolean needsFinishedUpgrade() {
-        return !health.interval.equals(Health.INTERVAL);
+        return !health.interval.equals(Health.INTERVAL) || stopsFirst();
+    }
+
+    public boolean stopsFirst() {
+        return updateOrder == UpdateOrder.STOP_FIRST;
     }
 
     /** Returns whether it gets a port, and is registered. */
@@ -186,6 +213,7 @@ public record ProcessSpec(
      *
      * @param directory only that of a {@link PlainProcess} is used
      * @param healthIntervalMillis null for the default
+     * @param stopsFirst null for false
      * @param sandbox null for the defaults
      * @param origin null for a {@link PlainProcess}
      */
@@ -201,6 +229,7 @@ public record ProcessSpec(
             long startTimeoutMillis,
             long drainTimeoutMillis,
             long stopTimeoutMillis,
+            @Nullable Boolean stopsFirst,
             @Nullable Allowance sandbox,
             @Nullable Origin origin) {
         static Stored of(ProcessTemplate template) {
@@ -217,6 +246,7 @@ public record ProcessSpec(
                     spec.timeouts.start.toMillis(),
                     spec.timeouts.drain.toMillis(),
                     spec.timeouts.stop.toMillis(),
+                    spec.stopsFirst() ? Boolean.TRUE : null,
                     spec.limits.sandbox,
                     template instanceof ReleaseProcess process ? process.origin() : null);
         }
@@ -232,7 +262,8 @@ public record ProcessSpec(
                     new Timeouts(
                             Duration.ofMillis(startTimeoutMillis),
                             Duration.ofMillis(drainTimeoutMillis),
-                            Duration.ofMillis(stopTimeoutMillis)));
+                            Duration.ofMillis(stopTimeoutMillis)),
+                    Boolean.TRUE.equals(stopsFirst) ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST);
             return origin == null
                     ? new PlainProcess(spec, service, account, directory)
                     : new ReleaseProcess(spec, service, Objects.requireNonNull(account), origin);

@@ -2,8 +2,10 @@ package meridian.autoscale.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import meridian.autoscale.policy.Policy;
 import meridian.autoscale.policy.Signal;
@@ -173,11 +175,18 @@ public record Target(
         };
     }
 
+    /** Returns the gateway's services whose load is measured, and whose requests are held while they have no endpoints. */
     public List<String> gatewayServices() {
-        return policy.signals().stream()
-                .filter(each -> each.type().isOfGateway())
-                .map(Signal::subject)
-                .distinct()
-                .toList();
+        Set<String> services = new LinkedHashSet<>();
+        for (Signal signal : policy.signals()) {
+            if (signal.type().isOfGateway()) {
+                services.add(signal.subject());
+            }
+        }
+        if (workload instanceof Workload.Processes(ProcessTemplate template)
+                && template.spec().stopsFirst()) {
+            services.add(template.service());
+        }
+        return List.copyOf(services);
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import meridian.autoscale.ServicePolicy;
 import meridian.autoscale.ServiceTarget;
 import meridian.deploy.spec.Programs;
@@ -51,6 +52,15 @@ public record ReleaseChange(String application, Release old, Release next) {
 
     Optional<Service> previous(String service) {
         return Optional.ofNullable(old.programs().services().get(service));
+    }
+
+    /** Returns whether the service's two versions must not run beside each other. */
+    boolean stopsFirst(String service) {
+        return previous(service).isPresent()
+                && Stream.of(old, next)
+                        .map(release -> release.programs().services().get(service))
+                        .anyMatch(version ->
+                                version != null && version.process().spec().stopsFirst());
     }
 
     /** Returns the regions of the changed services, in the order of the rollout. */
@@ -107,12 +117,14 @@ public record ReleaseChange(String application, Release old, Release next) {
             // The canary stays until its region's turn.
             boolean hasCanary = replaced().containsKey(name)
                     && canaryRegion(service, rollout).equals(Optional.of(region));
+            boolean hasOld = before != null && before.regions().contains(region);
             if (isUpdated) {
                 sets.add(InstanceSet.of(region, service.process()));
-            } else if (before != null && before.regions().contains(region)) {
-                sets.add(new InstanceSet(region, before.process(), hasCanary ? service.process() : null));
-            } else if (hasCanary) {
+            } else if (hasCanary && (!hasOld || stopsFirst(name))) {
+                // No old instance runs beside it, so the whole region is the canary.
                 sets.add(new InstanceSet(region, service.process(), service.process()));
+            } else if (before != null && hasOld) {
+                sets.add(new InstanceSet(region, before.process(), hasCanary ? service.process() : null));
             }
         }
         if (sets.isEmpty()) {

@@ -200,7 +200,8 @@ final class RolloutPlan {
                         seen,
                         each.getKey(),
                         region.get(),
-                        "starting one instance of " + each.getKey() + " in " + region.get());
+                        (change.stopsFirst(each.getKey()) ? "replacing " : "starting one instance of ") + each.getKey()
+                                + " in " + region.get());
             }
         }
         return isWatched(seen, true)

@@ -23,7 +23,7 @@ public record Rollout(
     public enum Stage {
         /** The release commands run, one after the other. */
         COMMANDS,
-        /** One new instance of each changed service runs beside the old ones. */
+        /** One new instance of each changed service runs beside the old ones. One that stops first is replaced in its first region. */
         CANARY,
         /** The instances are replaced, one region after the other. */
         REGIONS,

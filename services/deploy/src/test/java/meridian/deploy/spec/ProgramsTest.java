@@ -47,6 +47,7 @@ class ProgramsTest {
     @Test
     void only_a_key_that_older_nodes_would_drop_needs_a_finished_upgrade() {
         assertThat(service("health-interval: 5s").needsFinishedUpgrade()).isTrue();
+        assertThat(service("update-order: stop-first").needsFinishedUpgrade()).isTrue();
         assertThat(service("health: /").needsFinishedUpgrade()).isFalse();
     }
 

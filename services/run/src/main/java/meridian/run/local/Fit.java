@@ -43,7 +43,7 @@ final class Fit {
     }
 
     /**
-     * Returns the first problem. A rollout needs one more instance of each group.
+     * Returns the first problem. A rollout needs one more instance of each group that does not stop first.
      *
      * @param runs processes that start at times, by name
      */
@@ -68,7 +68,7 @@ final class Fit {
             }
         }
         return largestFirst.stream()
-                .filter(group -> !place(needOf(group), 1))
+                .filter(group -> !group.template().spec().stopsFirst() && !place(needOf(group), 1))
                 .findFirst()
                 .map(group -> describe(group.name(), "the further instance that a rollout starts", needOf(group)));
     }

@@ -16,7 +16,10 @@ import meridian.run.InstanceStatus.Phase;
 import meridian.run.ProcessTemplate;
 import meridian.run.local.Fleet.Assignment;
 
-/** Computes the next {@link Fleet}. It replaces one instance at a time, and never exceeds the maximum for that. A canary is one further instance, which counts for no size. */
+/** Computes the next {@link Fleet}. It replaces one instance at a time, and never exceeds the maximum for that. A canary is one further instance, which counts for no size.
+ *
+ * <p>A version that stops first never runs beside another one, and the fleet then has no more instances than its size.
+ */
 final class FleetPlan {
     private final Map<Integer, ProcessTemplate> specs;
     private final int version;
@@ -69,8 +72,12 @@ final class FleetPlan {
         return found;
     }
 
-    Fleet next(int wanted, int max, Supplier<String> newId) {
+    Fleet next(int wanted, int limit, Supplier<String> newId) {
         int size = Math.max(sizeMin, wanted);
+        int max = stopsFirst() ? size : limit;
+        if (stopsFirst()) {
+            active().stream().filter(each -> each.version() != version).forEach(this::stop);
+        }
         outdated().stream().filter(this::isFailing).forEach(this::stop);
         if (size < max
                 && running() == size
@@ -89,7 +96,7 @@ final class FleetPlan {
                 .min(Comparator.comparing(this::isReady))
                 .filter(next -> canReplace(next, size, max))
                 .ifPresent(this::stop);
-        while (active().size() < withSurge(size, max) && running() < max && hasCapacity()) {
+        while (active().size() < withSurge(size, max) && running() < max && hasCapacity() && !awaitsStop()) {
             String node = bestHost().orElseThrow();
             free.merge(node, -1, Integer::sum);
             all.add(new Assignment(newId.get(), node, versionToStart(), false, false));
@@ -104,6 +111,20 @@ final class FleetPlan {
                 Stream.concat(all.stream(), canaries.stream()).toList();
         specs.keySet().retainAll(assignments.stream().map(Assignment::version).toList());
         return new Fleet(assignments, specs);
+    }
+
+    /** Returns whether the wanted version stops first, or one that still runs does. So a rollback from it does too. */
+    private boolean stopsFirst() {
+        return stopsFirst(version) || all.stream().anyMatch(each -> stopsFirst(each.version()));
+    }
+
+    private boolean stopsFirst(int number) {
+        return Objects.requireNonNull(specs.get(number)).spec().stopsFirst();
+    }
+
+    /** Returns whether no instance may start until those of other versions have ended. */
+    boolean awaitsStop() {
+        return stopsFirst() && all.stream().anyMatch(each -> each.version() != version);
     }
 
     /** Until the new version has a ready instance it gets only one, and further capacity comes from an older one that works. */

@@ -108,7 +108,13 @@ final class LocalGroup implements InstanceGroup {
         if (!current.canaries().isEmpty()) {
             return Optional.of(new Notice(Notice.Type.UPDATING, "one instance tries a new release"));
         }
-        if ((current.active().size() < desired || canary.isPresent())
+        if (current.awaitsStop()) {
+            return Optional.of(new Notice(Notice.Type.UPDATING, "the old instances stop before new ones start"));
+        }
+        // A canary of the wanted version is not a further instance.
+        boolean lacksCanary = canary.isPresent()
+                && (!canary.get().equals(spec) || current.active().isEmpty());
+        if ((current.active().size() < desired || lacksCanary)
                 && !current.hasCapacity()
                 && current.active().size() == fleet.assignments().size()) {
             return Optional.of(new Notice(
@@ -129,7 +135,8 @@ final class LocalGroup implements InstanceGroup {
         Fleet next = Objects.requireNonNull(plan)
                 .next(
                         size,
-                        // A service has its replacement ready before an instance stops, also at its maximum.
+                        // A service has its replacement ready before an instance stops, also at its maximum, unless it
+                        // stops first.
                         max + (spec.application().isEmpty() ? 0 : 1),
                         () -> name + "-"
                                 + HexFormat.of()

@@ -7,12 +7,16 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.run.InstanceStatus.Phase;
 import meridian.run.PlainProcess;
 import meridian.run.ProcessSpec;
+import meridian.run.ProcessSpec.UpdateOrder;
 import meridian.run.ProcessTemplate;
 import meridian.server.config.Description;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,9 +45,13 @@ class FleetPlanTest {
         hosts.put(name, new FleetPlan.Host(new Site(new NodeId(name), "eu", zone), draining, free));
     }
 
+    /** A command that begins with "alone" stops first. */
     private static ProcessTemplate spec(String command) {
-        ProcessSpec defaults = Description.defaults(fields -> ProcessSpec.read(fields, ProcessSpec.Role.TARGET, 1));
-        return new PlainProcess(defaults.withCommand(List.of(command)), "shop", null, "/");
+        ProcessSpec usual = Description.defaults(fields -> ProcessSpec.read(fields, ProcessSpec.Role.TARGET, 1));
+        UpdateOrder order = command.startsWith("alone") ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST;
+        ProcessSpec spec =
+                new ProcessSpec(List.of(command), usual.env(), usual.health(), usual.limits(), usual.timeouts(), order);
+        return new PlainProcess(spec, "shop", null, "/");
     }
 
     private void round(String command, int size, int max) {
@@ -179,5 +187,57 @@ class FleetPlanTest {
         canary = Optional.of("old");
         settle("old", 0, 2);
         assertThat(fleet.assignments()).hasSize(1);
+    }
+
+    @Test
+    void an_instance_that_stops_first_leaves_a_draining_node_before_its_replacement_starts() {
+        settle("alone", 1, 2);
+        String node = nodes().findFirst().orElseThrow();
+        host(node, "a", true, 0);
+
+        for (int i = 0; i < 5; i++) {
+            round("alone", 1, 2);
+            assertThat(fleet.assignments()).hasSize(1);
+        }
+
+        assertThat(nodes()).doesNotContain(node);
+    }
+
+    /** Releases follow each other at random moments, while instances take a random time to start and to stop. */
+    @Test
+    void a_version_that_stops_first_never_runs_beside_another_one() {
+        List<String> commands = List.of("old", "new", "alone-1", "alone-2");
+        for (int seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            fleet = Fleet.EMPTY;
+            phases.clear();
+            int size = 1 + random.nextInt(3);
+            String wanted = "old";
+            for (int step = 0; step < 100; step++) {
+                if (random.nextInt(8) == 0) {
+                    wanted = commands.get(random.nextInt(commands.size()));
+                }
+                for (Fleet.Assignment each : fleet.assignments()) {
+                    if (random.nextBoolean()) {
+                        phases.put(each.id(), each.stopping() ? Phase.STOPPED : Phase.READY);
+                    }
+                }
+                fleet = new FleetPlan(fleet, spec(wanted), Optional.empty(), hosts, phases)
+                        .next(size, size + 1, () -> "shop-" + ++ids);
+
+                Set<String> versions =
+                        fleet.assignments().stream().map(this::commandOf).collect(Collectors.toSet());
+                if (versions.stream().anyMatch(command -> command.startsWith("alone"))) {
+                    assertThat(versions).as("seed %d", seed).hasSize(1);
+                    assertThat(fleet.assignments()).as("seed %d", seed).hasSizeLessThanOrEqualTo(size);
+                }
+            }
+            settle(wanted, size, size + 1);
+            assertThat(fleet.assignments())
+                    .map(this::commandOf)
+                    .as("seed %d", seed)
+                    .hasSize(size)
+                    .containsOnly(wanted);
+        }
     }
 }
