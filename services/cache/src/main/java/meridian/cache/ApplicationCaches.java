@@ -239,10 +239,16 @@ final class ApplicationCaches implements AutoCloseable {
 
     /** Returns when no client of this node is connected to a cache that is no longer its user's. */
     private boolean disconnect() {
-        node.state().catchUp();
+        node.residencies().catchUp();
         refresh();
         List<Future<?>> tasks = selector.closeOutdated();
         return Poll.until(TIMEOUT, () -> tasks.stream().allMatch(Future::isDone));
+    }
+
+    /** Creates or changes a private cache. When it returns, all nodes that respond give it to the application's clients. */
+    void declarePrivate(String name, PrivateCacheKind.Spec spec) {
+        node.state().update(txn -> specRow(name).put(txn, spec));
+        disconnect.callAll(true, TIMEOUT).join();
     }
 
     /** Deletes a private cache with all its keys. Its user returns to the shared cache. */

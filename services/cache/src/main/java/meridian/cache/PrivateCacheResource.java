@@ -77,7 +77,7 @@ record PrivateCacheResource(NodeContext node, CacheConfig config, ApplicationCac
 
     @Override
     public void apply(Request request, Change<Spec> change) {
-        node.state().update(txn -> caches.specRow(change.name()).put(txn, change.wanted()));
+        caches.declarePrivate(change.name(), change.wanted());
     }
 
     @Override

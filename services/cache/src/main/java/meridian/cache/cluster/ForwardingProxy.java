@@ -40,6 +40,9 @@ final class ForwardingProxy {
     private static final int PIECE = 128 << 10;
     private static final int UNCONFIRMED_MAX = 1 << 20;
 
+    private static final long OPEN_RETRY_MILLIS = 50;
+    private static final int OPEN_RETRIES = 60;
+
     private static final byte[] CONFIRMED = {};
 
     private static final int OPEN = 0;
@@ -232,6 +235,10 @@ final class ForwardingProxy {
         private final Visitor visitor;
         private final ClientOrigin origin;
         private final List<CompletableFuture<byte[]>> unanswered = new ArrayList<>();
+
+        /** The input that has arrived before the session. It is not acknowledged yet, which limits its size. */
+        private final List<ByteBuf> early = new ArrayList<>();
+
         private boolean listening = true;
         private boolean closed;
         private @Nullable Session session;
@@ -247,17 +254,39 @@ final class ForwardingProxy {
                 broken();
             } else if (closed) {
                 send(message(visitor.id, CLOSE, 0).toArray(), 0);
+            } else if (kind == DATA && session == null) {
+                early.add(rest(in, message));
+                CompletableFuture<byte[]> response = new CompletableFuture<>();
+                unanswered.add(response);
+                return response;
             } else if (kind == DATA) {
                 session().receive(rest(in, message));
                 session().run();
                 return taken();
-            } else if (shard < caches.size() && isPrimary.test(shard)) {
-
-                session = new Session(caches.get(shard), this, around, CallerText.parse(in.text()));
+            } else if (shard < caches.size()) {
+                open(CallerText.parse(in.text()), OPEN_RETRIES);
             } else {
                 close();
             }
             return CompletableFuture.completedFuture(CONFIRMED);
+        }
+
+        /** The client's node may learn of a new primary before that serves, so the client waits here for a while. */
+        private void open(Caller caller, int retries) {
+            if (closed) {
+                return;
+            }
+            if (isPrimary.test(shard)) {
+                session = new Session(caches.get(shard), this, around, caller);
+                early.forEach(session::receive);
+                early.clear();
+                confirm();
+                session().run();
+            } else if (retries > 0) {
+                later(OPEN_RETRY_MILLIS, () -> open(caller, retries - 1));
+            } else {
+                close();
+            }
         }
 
         Session session() {
@@ -334,13 +363,13 @@ final class ForwardingProxy {
         }
     }
 
-    /** Disconnects all clients of a shard, so that they find its new primary. */
+    /** Disconnects all clients of a shard, so that they find its new primary. Those that wait for this node to become it stay. */
     void closeAll(int shard) {
         List.copyOf(passed.values()).stream()
                 .filter(each -> each.shard == shard)
                 .forEach(Passed::broken);
         List.copyOf(visitors.values()).stream()
-                .filter(each -> each.shard == shard)
+                .filter(each -> each.shard == shard && each.session != null)
                 .forEach(RemoteLine::close);
     }
 }

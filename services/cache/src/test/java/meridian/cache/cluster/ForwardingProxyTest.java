@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.access.Caller;
 import meridian.base.Machine;
 import meridian.base.NodeId;
@@ -20,6 +21,7 @@ import meridian.cache.engine.ClientOrigin;
 import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Settings;
+import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,7 @@ class ForwardingProxyTest {
     /** Reads everything, and sends only while reading is enabled. */
     private final class Reader implements Session.Line {
         private boolean observed = true;
+        private volatile boolean closed;
         private long received;
 
         @Override
@@ -73,6 +76,7 @@ class ForwardingProxyTest {
         @Override
         public void close() {
             observed = false;
+            closed = true;
         }
 
         @Override
@@ -132,5 +136,40 @@ class ForwardingProxyTest {
         }
         assertThat(client.received).isEqualTo(all);
         assertThat(client.observed).isTrue();
+    }
+
+    @Test
+    void a_client_that_arrives_before_the_primary_serves_is_served_afterwards() throws Exception {
+        AtomicBoolean serves = new AtomicBoolean();
+        there.start(_ -> serves.get());
+        here.start(_ -> false);
+        loop.submit(() -> here.pass(OWNER, 0, client, Caller.ANONYMOUS).receive(text(PING)))
+                .get();
+        settle();
+
+        loop.submit(() -> {
+                    serves.set(true);
+                    there.closeAll(0);
+                })
+                .get();
+
+        Await.await(
+                true,
+                () -> loop.submit(() -> client.received > 0 || client.closed)
+                        .syncUninterruptibly()
+                        .getNow());
+        assertThat(client.received).isEqualTo(PONG.length());
+    }
+
+    @Test
+    void a_client_of_a_node_that_does_not_become_the_primary_is_disconnected() throws Exception {
+        there.start(_ -> false);
+        here.start(_ -> false);
+
+        loop.submit(() -> here.pass(OWNER, 0, client, Caller.ANONYMOUS).receive(text(PING)))
+                .get();
+
+        Await.await(true, () -> client.closed);
+        assertThat(client.received).isZero();
     }
 }
