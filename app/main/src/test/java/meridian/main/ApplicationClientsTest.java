@@ -51,7 +51,7 @@ class ApplicationClientsTest {
                 .settings("""
                         kafka: {startup: never}
                         deploy: {secrets-key: '%5$s'}
-                        autoscale: {process: {enabled: true, first-port: 13000, last-port: 13099}}
+                        autoscale: {process: {enabled: true, first-port: 12500, last-port: 12999}}
                         peer: {tls: {certificate: '%2$s', key: '%3$s', authorities: '%4$s'}}
                         zookeeper: {listen: '0.0.0.0:%1$d', tls: {certificate: '%2$s', key: '%3$s'}}
                         """.formatted(

@@ -186,18 +186,19 @@ class MainTest {
 
     @Test
     void up_gives_an_older_cluster_the_ports_of_a_new_component() throws IOException {
-        int base = FreePorts.take(ClusterPlan.PORT_SPAN);
         List<Component<?>> older = Components.ALL.stream()
                 .filter(each -> !each.name().equals("registry"))
                 .toList();
-        LocalCluster.create(home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", base)), older, disk);
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int base = taken.getLocalPort();
+            LocalCluster.create(home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", base)), older, disk);
 
-        try (ServerSocket _ = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
             assertThat(execute("up"))
                     .as("the taken port keeps it from starting")
                     .isEqualTo(ExitCode.FAILED);
+
+            assertThat(home.resolve("data/n1.yaml")).content().contains("dns-listen: 127.0.0.1:" + (base + 100));
         }
-        assertThat(home.resolve("data/n1.yaml")).content().contains("dns-listen: 127.0.0.1:" + (base + 100));
     }
 
     @Test
