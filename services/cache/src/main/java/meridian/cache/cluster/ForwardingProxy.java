@@ -236,9 +236,11 @@ final class ForwardingProxy {
         private final ClientOrigin origin;
         private final List<CompletableFuture<byte[]>> unanswered = new ArrayList<>();
 
-        /** The input that has arrived before the session. It is not acknowledged yet, which limits its size. */
+        /** The input that has arrived before the session. It is not acknowledged yet, and counts as client memory. */
         private final List<ByteBuf> early = new ArrayList<>();
 
+        private ClientMemory.@Nullable Account earlyAccount;
+        private long earlyBytes;
         private boolean listening = true;
         private boolean closed;
         private @Nullable Session session;
@@ -255,10 +257,7 @@ final class ForwardingProxy {
             } else if (closed) {
                 send(message(visitor.id, CLOSE, 0).toArray(), 0);
             } else if (kind == DATA && session == null) {
-                early.add(rest(in, message));
-                CompletableFuture<byte[]> response = new CompletableFuture<>();
-                unanswered.add(response);
-                return response;
+                return keep(rest(in, message));
             } else if (kind == DATA) {
                 session().receive(rest(in, message));
                 session().run();
@@ -271,6 +270,26 @@ final class ForwardingProxy {
             return CompletableFuture.completedFuture(CONFIRMED);
         }
 
+        /** Keeps input until there is a session, and returns its acknowledgement. */
+        private CompletableFuture<byte[]> keep(ByteBuf input) {
+            CompletableFuture<byte[]> response = new CompletableFuture<>();
+            unanswered.add(response);
+            early.add(input);
+            earlyBytes += input.readableBytes();
+            if (earlyAccount == null) {
+                earlyAccount = around.clientMemory().open(this::dropEarly, this);
+            }
+            earlyAccount.update(earlyBytes);
+            return response;
+        }
+
+        private void dropEarly() {
+            early.clear();
+            if (earlyAccount != null) {
+                earlyAccount.close();
+            }
+        }
+
         /** The client's node may learn of a new primary before that serves, so the client waits here for a while. */
         private void open(Caller caller, int retries) {
             if (closed) {
@@ -279,7 +298,7 @@ final class ForwardingProxy {
             if (isPrimary.test(shard)) {
                 session = new Session(caches.get(shard), this, around, caller);
                 early.forEach(session::receive);
-                early.clear();
+                dropEarly();
                 confirm();
                 session().run();
             } else if (retries > 0) {
@@ -338,6 +357,7 @@ final class ForwardingProxy {
         void broken() {
             closed = true;
             visitors.remove(visitor, this);
+            dropEarly();
             if (session != null) {
                 session.end();
             }

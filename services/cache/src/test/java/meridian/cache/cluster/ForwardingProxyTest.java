@@ -172,4 +172,21 @@ class ForwardingProxyTest {
         Await.await(true, () -> client.closed);
         assertThat(client.received).isZero();
     }
+
+    @Test
+    void the_input_of_a_client_that_waits_for_the_primary_counts_as_client_memory_until_it_leaves() throws Exception {
+        there.start(_ -> false);
+        here.start(_ -> false);
+        String pings = PING.repeat(PINGS_AT_ONCE);
+        ClientHandler passed =
+                loop.submit(() -> here.pass(OWNER, 0, client, Caller.ANONYMOUS)).get();
+
+        loop.submit(() -> passed.receive(text(pings))).get();
+        settle();
+        assertThat(around.clientMemory().used()).isEqualTo(pings.length());
+
+        loop.submit(passed::end).get();
+        settle();
+        assertThat(around.clientMemory().used()).isZero();
+    }
 }
