@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.base.Address;
 import meridian.command.ApiCall;
 import meridian.command.Remote;
 
@@ -52,6 +53,9 @@ public interface NodeReport {
     default List<Port> ports() {
         return ports(components(), status());
     }
+
+    /** Returns all addresses on which this node serves clients. Its other ports are private. */
+    List<Address> clientAddresses();
 
     /** Returns whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();

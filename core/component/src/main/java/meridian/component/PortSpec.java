@@ -10,14 +10,15 @@ import meridian.server.config.Kinds;
  *
  * @param key in the component's section of the configuration, whose key {@code tls} secures the port
  * @param count of consecutive ports
+ * @param forClients how many of them are for clients. The others are for the nodes
  * @param clientCertificates whether the protocol's clients can present a certificate
  */
-public record PortSpec(String key, int usual, int count, boolean clientCertificates) {
+public record PortSpec(String key, int usual, int count, int forClients, boolean clientCertificates) {
     private static final String LISTEN = "listen";
 
     /** One port with the key {@code listen}. */
     public static PortSpec of(int usual, boolean clientCertificates) {
-        return new PortSpec(LISTEN, usual, 1, clientCertificates);
+        return new PortSpec(LISTEN, usual, 1, 1, clientCertificates);
     }
 
     /**
@@ -25,7 +26,7 @@ public record PortSpec(String key, int usual, int count, boolean clientCertifica
      * needs access rules of its own.
      */
     public static PortSpec auxiliary(String protocol, int usual) {
-        return new PortSpec(protocol + "-" + LISTEN, usual, 1, false);
+        return new PortSpec(protocol + "-" + LISTEN, usual, 1, 1, false);
     }
 
     public boolean isAuxiliary() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.ResourceId;
 import meridian.server.AdminHandler;
@@ -61,6 +62,11 @@ public interface RunningComponent extends AutoCloseable {
      * Returns the ids of the resources of which this node stores content, including copies that it has yet to erase. It may block, and must not start an idle component.
      */
     default Collection<ResourceId> storedResources() {
+        return List.of();
+    }
+
+    /** Returns where it serves clients besides the {@link Component#ports} that it declares. */
+    default List<Address> furtherClientAddresses() {
         return List.of();
     }
 

@@ -1,9 +1,11 @@
 package meridian.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -13,15 +15,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
 import meridian.cluster.ClusterMember;
+import meridian.command.Remote;
 import meridian.component.BackupSource;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.FaultTolerance;
 import meridian.component.NodeReport;
+import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.net.LinkStatus;
 import meridian.raft.Member;
@@ -63,6 +68,23 @@ record StatusPage(
                 .flatMap(each -> each.backupSource().stream())
                 .sorted(Comparator.comparing(source -> !source.isCopiedFirst()))
                 .toList();
+    }
+
+    @Override
+    public List<Address> clientAddresses() {
+        List<Address> addresses = new ArrayList<>(List.of(config.client().listen()));
+        List<JsonNode> status = List.of(status());
+        for (Component<?> component : components()) {
+            for (PortSpec port : component.ports()) {
+                for (Address first : Remote.reported(status, component.name(), port.key())) {
+                    for (int i = 0; i < port.forClients(); i++) {
+                        addresses.add(new Address(first.host(), first.port() + i));
+                    }
+                }
+            }
+        }
+        running.get().forEach(each -> addresses.addAll(each.furtherClientAddresses()));
+        return addresses;
     }
 
     @Override

@@ -199,6 +199,14 @@ public final class EtcdServer implements AutoCloseable {
         };
     }
 
+    /** Returns the addresses of the spaces that have ports of their own. */
+    List<Address> addressesOfSpaces() {
+        return further.values().stream()
+                .flatMap(Optional::stream)
+                .map(each -> new Address(config.port().listen().host(), each.getPort()))
+                .toList();
+    }
+
     private Optional<Server> listen(Served space, int port) {
         try {
             return Optional.of(server(space, port).start());

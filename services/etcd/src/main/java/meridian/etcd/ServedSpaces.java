@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.base.Address;
 import meridian.base.Version;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
@@ -41,6 +42,11 @@ final class ServedSpaces implements Spaces.Listener, RunningComponent {
     @Override
     public synchronized void closing(String name) {
         Optional.ofNullable(endings.remove(name)).ifPresent(Runnable::run);
+    }
+
+    @Override
+    public List<Address> furtherClientAddresses() {
+        return server.addressesOfSpaces();
     }
 
     @Override

@@ -27,7 +27,7 @@ public record KafkaComponentConfig(
         boolean publicGroupNames,
         long rebalanceRate,
         Map<String, String> settings) {
-    static final PortSpec PORTS = new PortSpec("listen", 9092, 4, true);
+    static final PortSpec PORTS = new PortSpec("listen", 9092, 4, 2, true);
 
     public KafkaComponentConfig {
         settings = Map.copyOf(settings);

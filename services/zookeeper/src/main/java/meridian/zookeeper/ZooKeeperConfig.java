@@ -11,7 +11,7 @@ import meridian.server.config.Kinds;
 /** The section {@code zookeeper}. */
 public record ZooKeeperConfig(
         Startup startup, PortConfig port, long memory, int connectionsMax, Duration replaceAfter) {
-    public static final PortSpec PORTS = new PortSpec("listen", 2181, 3, false);
+    public static final PortSpec PORTS = new PortSpec("listen", 2181, 3, 1, false);
 
     static ZooKeeperConfig read(Fields fields) {
         return new ZooKeeperConfig(

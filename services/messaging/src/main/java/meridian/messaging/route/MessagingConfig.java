@@ -27,7 +27,7 @@ public record MessagingConfig(
         Duration writeDeadline,
         Duration pingInterval,
         Duration lameDuck) {
-    public static final PortSpec PORTS = new PortSpec("listen", 4222, 2, true);
+    public static final PortSpec PORTS = new PortSpec("listen", 4222, 2, 2, true);
     private static final int PAYLOADS_IN_MEMORY = 32;
 
     public record Udp(List<Network> clients) {

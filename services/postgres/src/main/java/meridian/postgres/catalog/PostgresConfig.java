@@ -28,7 +28,7 @@ public record PostgresConfig(
         Duration restoreTestEvery,
         List<Integer> outboundPorts,
         boolean createOnConnect) {
-    public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, true);
+    public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, 2, true);
 
     public static PostgresConfig read(Fields fields) {
         return new PostgresConfig(

@@ -34,7 +34,7 @@ public record TelemetryConfig(
         Map<String, Receiver> receivers,
         Optional<Forward> forward) {
 
-    public static final PortSpec PORTS = new PortSpec("listen", 4317, 2, true);
+    public static final PortSpec PORTS = new PortSpec("listen", 4317, 2, 2, true);
 
     public enum Format {
         WEBHOOK,
