@@ -12,6 +12,7 @@ import meridian.cluster.SystemState;
 import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
+import meridian.server.PrivateNetwork;
 import meridian.server.Watchdog;
 import meridian.server.sandbox.Sandboxes;
 import meridian.store.GroupControl;
@@ -77,6 +78,12 @@ public interface NodeContext {
 
     /** Returns the guard for whatever a component starts from stored state. */
     Quarantine quarantine();
+
+    /** Returns the way to the instances of applications. Until its component has started, a connection waits. */
+    default PrivateNetwork privateNetwork() {
+        return (address, protocol) ->
+                services().await(PrivateNetwork.class).thenCompose(network -> network.open(address, protocol));
+    }
 
     default Residencies residencies() {
         return cluster().residencies();

@@ -21,10 +21,25 @@ public interface ServiceDirectory {
      */
     CompletableFuture<?> publish(String owner, List<Registration> instances);
 
-    /** Removes the instances that clients have registered for this port of this node, since its process stops or has ended. */
-    CompletableFuture<?> deregister(int port);
+    /** Removes the instances that clients have registered for this address, since its process stops or has ended. */
+    CompletableFuture<?> deregister(Address address);
 
-    record Registration(String id, String service, int port) {}
+    record Registration(String id, String service, Address address) {}
+
+    /** Says which addresses a user may register. The gateway connects to them, and so must not be led to another's instance. */
+    @FunctionalInterface
+    interface AddressPolicy {
+        AddressPolicy ANY = (_, _, _, host, _) -> host;
+
+        /**
+         * Returns the host to store for an instance. It does not block.
+         *
+         * @param node at which the instance is registered
+         * @param host empty for the node's
+         * @throws IllegalArgumentException if the user may not register it
+         */
+        String hostFor(String user, String node, String service, String host, int port);
+    }
 
     record Endpoint(Address address, String region, int weight) {}
 }

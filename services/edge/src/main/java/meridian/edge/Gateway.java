@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import meridian.base.Address;
 import meridian.base.Environment;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.proxy.ConfigSnapshot;
@@ -51,7 +52,7 @@ public final class Gateway implements AutoCloseable {
         this.context = context;
         this.ports = context.environment();
         this.config = config;
-        this.loops = Loops.start(config.loops(), context.loops());
+        this.loops = Loops.start(config.loops(), context.loops(), context.privateNetwork());
         this.planner = new Planner(context, loops, config);
         context.node().ifPresent(node -> node.tiers().refresh());
         try {
@@ -228,6 +229,14 @@ public final class Gateway implements AutoCloseable {
     synchronized Map<String, Integer> ports() {
         return entrances.keySet().stream()
                 .collect(Collectors.toMap(name -> name, name -> address(name).getPort()));
+    }
+
+    synchronized List<Address> addresses() {
+        return entrances.values().stream()
+                .map(each -> new Address(
+                        each.config().listener().address().host(),
+                        each.address().getPort()))
+                .toList();
     }
 
     /** Returns the admin listener's bound address, if it is enabled. */

@@ -243,6 +243,11 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         }
 
         @Override
+        public List<Address> furtherClientAddresses() {
+            return host.gateway().map(Gateway::addresses).orElse(List.of());
+        }
+
+        @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(current.get());
         }

@@ -8,6 +8,7 @@ import meridian.edge.service.Discovery;
 import meridian.edge.service.EndpointResolver;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
+import meridian.server.PrivateNetwork;
 import meridian.server.trace.Tracer;
 import meridian.server.trace.TracingConfig;
 
@@ -37,6 +38,10 @@ public record GatewayContext(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    PrivateNetwork privateNetwork() {
+        return node.map(each -> each.context().privateNetwork()).orElse(PrivateNetwork.NONE);
     }
 
     /** The caller closes its tracer. */

@@ -1,10 +1,12 @@
 package meridian.edge;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.component.NodeContext;
 import meridian.edge.route.RouteConfig;
@@ -59,10 +61,18 @@ record GatewayFragment(
         Map<String, GatewayListenerConfig> ownListeners = new LinkedHashMap<>(listeners);
         ownListeners
                 .values()
-                .removeIf(own -> !ofKey.listeners.isEmpty()
-                        || ofApplications.listeners.values().stream()
-                                .anyMatch(other -> other.listener().address().port()
-                                        == own.listener().address().port()));
+                .removeIf(own -> own.protocol() == GatewayListenerConfig.Protocol.HTTP
+                        && (!ofKey.listeners.isEmpty()
+                                || ofApplications.listeners.values().stream()
+                                        .anyMatch(other -> other.listener()
+                                                        .address()
+                                                        .port()
+                                                == own.listener().address().port())));
+        // Published ports are open wherever the operator's own listeners are.
+        ofKey.listeners.values().stream()
+                .map(each -> each.listener().address())
+                .max(Comparator.comparing(Address::isWildcard))
+                .ifPresent(address -> ownListeners.replaceAll((_, own) -> own.withHost(address.host())));
         Map<String, ServiceConfig> ownServices = new LinkedHashMap<>(services);
         ownServices
                 .keySet()

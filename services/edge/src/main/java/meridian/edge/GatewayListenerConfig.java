@@ -63,6 +63,10 @@ public record GatewayListenerConfig(
         return new GatewayListenerConfig(protocol, listener.withPortOffset(offset), service, tcp, udp, http3);
     }
 
+    GatewayListenerConfig withHost(String host) {
+        return new GatewayListenerConfig(protocol, listener.withHost(host), service, tcp, udp, http3);
+    }
+
     /** @param files of the certificate that the gateway orders */
     GatewayListenerConfig withOrdered(KeyFiles files) {
         return new GatewayListenerConfig(protocol, listener.withOrdered(files), service, tcp, udp, http3);

@@ -42,6 +42,7 @@ import meridian.edge.telemetry.AccessLog;
 import meridian.edge.telemetry.AccessLogConfig;
 import meridian.edge.telemetry.GatewayMetrics;
 import meridian.edge.telemetry.RequestObserver;
+import meridian.server.PrivateNetwork;
 import meridian.server.config.ConfigFile;
 import meridian.server.trace.Tracer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ final class Planner implements AutoCloseable {
     private final Optional<RouteResidency> residency;
     private final meridian.edge.guard.Ports guardPorts;
     private final Map<Discovery.By, EndpointResolver> directories;
+    private final PrivateNetwork network;
     private final DnsResolver names;
     private final GatewayMetrics metrics;
     private final CdnPlanner cdn;
@@ -106,6 +108,7 @@ final class Planner implements AutoCloseable {
         this.subjects = context.node().flatMap(node -> node.context().services().find(Subjects.class));
         this.scaled = context.node().map(GatewayNode::scaled);
         this.serving = first;
+        this.network = context.privateNetwork();
         this.guardPorts = new meridian.edge.guard.Ports(
                 ports.clock(), ports.ticker(), ports.randomness(), ports.disk(), context.users());
         this.names = new DnsResolver(first.dns(), loops.resolver());
@@ -217,7 +220,7 @@ final class Planner implements AutoCloseable {
             return;
         }
         Service service = new Service(name, config, ports.ticker(), ports.randomness());
-        service.start(directories);
+        service.start(directories, network);
         services.put(name, service);
     }
 

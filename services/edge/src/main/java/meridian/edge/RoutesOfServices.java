@@ -35,7 +35,11 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
      */
     private record Stored(Map<String, Listener> listeners, Map<String, Upstream> services, List<Rule> routes) {}
 
-    private record Listener(String address) {}
+    /** @param service omitted for HTTP */
+    private record Listener(
+            String address,
+            String protocol,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String service) {}
 
     private record Upstream(Discover discover) {}
 
@@ -50,11 +54,31 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
     private JsonNode stored(List<ServiceRoutes.Route> all) {
         Map<String, Upstream> services = new TreeMap<>();
         List<Rule> rules = new ArrayList<>();
+        Map<String, Listener> listeners = new TreeMap<>();
         for (ServiceRoutes.Route route : all.stream().sorted(ORDER).toList()) {
-            services.put(route.service(), new Upstream(new Discover("registry", route.service())));
-            rules.add(new Rule(new Match(route.host(), route.path() + "/*"), route.service()));
+            ServiceRoutes.PublishedPort port = route.port();
+            if (port == null) {
+                listeners.put("services", new Listener(listen.toString(), "http", ""));
+                services.put(route.service(), new Upstream(new Discover("registry", route.service())));
+                rules.add(new Rule(new Match(route.host(), route.path() + "/*"), route.service()));
+            } else {
+                String name = nameOf(port);
+                listeners.put(
+                        name,
+                        new Listener(new Address(listen.host(), port.outer()).toString(), protocolOf(port), name));
+                services.put(name, new Upstream(new Discover("registry", route.service() + ":" + port.inner())));
+            }
         }
-        return Json.tree(new Stored(Map.of("services", new Listener(listen.toString())), services, rules));
+        return Json.tree(new Stored(listeners, services, rules));
+    }
+
+    /** Returns the name of its listener, and of that one's service. */
+    private static String nameOf(ServiceRoutes.PublishedPort port) {
+        return "published-" + protocolOf(port) + "-" + port.outer();
+    }
+
+    private static String protocolOf(ServiceRoutes.PublishedPort port) {
+        return port.isUdp() ? "udp" : "tcp";
     }
 
     @Override
@@ -77,6 +101,13 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
 
     @Override
     public Optional<String> url(ServiceRoutes.Route route) {
+        ServiceRoutes.PublishedPort port = route.port();
+        if (port != null) {
+            return gateway.listeners().stream()
+                    .filter(each -> each.service().equals(Optional.of(nameOf(port))))
+                    .findFirst()
+                    .map(each -> protocolOf(port) + "://" + each.listener().address());
+        }
         return gateway.listeners().stream()
                 .filter(each -> each.protocol() == GatewayListenerConfig.Protocol.HTTP)
                 .map(GatewayListenerConfig::listener)

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.access.Caller;
+import meridian.base.Address;
 import meridian.component.ServiceDirectory;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.Instance;
@@ -20,6 +21,7 @@ import meridian.registry.lookup.Registry;
 import meridian.registry.replica.WriteResult;
 import meridian.registry.write.CatalogCommand;
 import meridian.registry.write.Command;
+import meridian.server.PrivateNetwork;
 
 /** The registry, for the other components of this node. */
 record LocalDirectory(Registry registry) implements ServiceDirectory {
@@ -46,11 +48,14 @@ record LocalDirectory(Registry registry) implements ServiceDirectory {
     }
 
     @Override
-    public CompletableFuture<?> deregister(int port) {
+    public CompletableFuture<?> deregister(Address address) {
         List<Command> commands = registry.replica()
                 .catalog()
                 .rows(Instance.class, registry.topology().self().key(Keyspace.INSTANCE))
-                .filter(each -> !each.builtIn() && each.port() == port && isThisMachine(each.address()))
+                .filter(each -> !each.builtIn() && each.port() == address.port())
+                .filter(each -> PrivateNetwork.covers(address.host())
+                        ? each.address().equals(address.host())
+                        : isThisMachine(each.address()))
                 .<Command>map(each -> new CatalogCommand.DeleteInstance(each.ref()))
                 .toList();
         return commands.isEmpty()
@@ -79,8 +84,10 @@ record LocalDirectory(Registry registry) implements ServiceDirectory {
             Instance wanted = new Instance(
                     new Ref(self, each.id()),
                     each.service(),
-                    "",
-                    each.port(),
+                    PrivateNetwork.covers(each.address().host())
+                            ? each.address().host()
+                            : "",
+                    each.address().port(),
                     List.of(),
                     Map.of(OWNER, owner),
                     Map.of(),

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import meridian.access.Access;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.component.ServiceDirectory.AddressPolicy;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.Check;
 import meridian.registry.catalog.Permissions;
@@ -18,7 +19,8 @@ import meridian.testkit.Simulation;
 
 /** What the simulated nodes share. Consensus is a model: the first node leads, never fails, and has the one catalog. */
 final class World {
-    private static final Permissions ALL = new Permissions(Caller.NODE, new Authorizer(Access.EMPTY, Caller.NODE));
+    private static final Permissions ALL =
+            new Permissions(Caller.NODE, new Authorizer(Access.EMPTY, Caller.NODE), AddressPolicy.ANY);
 
     final Simulation simulation;
     final LossyNetwork network;

@@ -20,9 +20,12 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import meridian.base.Address;
 import meridian.base.Ticker;
+import meridian.server.PrivateNetwork;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +45,30 @@ public final class ProbeConnection implements AutoCloseable {
     private final long deadline;
     private @Nullable Throwable error;
 
-    public ProbeConnection(Address address, Duration timeout, Ticker ticker) throws IOException {
+    public ProbeConnection(Address address, PrivateNetwork network, Duration timeout, Ticker ticker)
+            throws IOException {
         this.ticker = ticker;
         this.deadline = ticker.nanos() + timeout.toNanos();
-        this.socket = connect(new InetSocketAddress(InetAddress.getByName(address.host()), address.port()));
+        this.socket = connect(resolve(address, network, PrivateNetwork.Protocol.TCP, timeout));
+    }
+
+    /** Returns the address to connect to. */
+    public static InetSocketAddress resolve(
+            Address address, PrivateNetwork network, PrivateNetwork.Protocol protocol, Duration timeout)
+            throws IOException {
+        if (!PrivateNetwork.covers(address.host())) {
+            return new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
+        }
+        try {
+            return network.open(address, protocol).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(Tasks.messageOf(e), e);
+        } catch (TimeoutException _) {
+            throw new SocketTimeoutException("it took too long");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("it was interrupted", e);
+        }
     }
 
     /** TCP repeats a lost SYN only after a second, often the whole timeout. So staggered attempts race, as in RFC 8305. */

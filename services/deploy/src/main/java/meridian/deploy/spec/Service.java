@@ -70,7 +70,7 @@ public record Service(
             ReleaseProcess process = program.named(application, name);
             List<ServiceRoutes.Route> routes = matches.stream()
                     .distinct()
-                    .map(each -> new ServiceRoutes.Route(each.host, each.path, process.service()))
+                    .map(each -> new ServiceRoutes.Route(each.host, each.path, process.service(), null))
                     .toList();
             return new Service(
                     process,

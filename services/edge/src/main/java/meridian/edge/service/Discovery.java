@@ -30,6 +30,8 @@ public record Discovery(By by, String name) {
             DnsName.parse(name);
         } else if (by == By.KUBERNETES) {
             KubernetesResolver.Name.parse(name);
+        } else if (by == By.REGISTRY) {
+            var _ = Address.parse(name, 0);
         }
     }
 
@@ -46,6 +48,6 @@ public record Discovery(By by, String name) {
                 fields.required(
                         "name",
                         NAME,
-                        "For dns: a host and port, or an SRV record such as _http._tcp.example.org. For kubernetes: NAMESPACE/SERVICE, optionally with :PORT-NAME."));
+                        "For dns: a host and port, or an SRV record such as _http._tcp.example.org. For registry: a service, optionally with :PORT for another port of its instances. For kubernetes: NAMESPACE/SERVICE, optionally with :PORT-NAME."));
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.edge.balance.EndpointInfo;
+import meridian.server.PrivateNetwork;
 import meridian.server.Tasks;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class EndpointMonitor implements AutoCloseable {
     private final CompletableFuture<Void> located = new CompletableFuture<>();
     private ServiceConfig config;
     private Map<Discovery.By, EndpointResolver> directories = Map.of();
+    private PrivateNetwork network = PrivateNetwork.NONE;
     private List<EndpointInfo> found = List.of();
     private EndpointResolver.@Nullable Watch watch;
     private volatile @Nullable HealthChecks healthChecks;
@@ -38,7 +40,8 @@ final class EndpointMonitor implements AutoCloseable {
         this.randomness = randomness;
     }
 
-    synchronized void start(Map<Discovery.By, EndpointResolver> known) {
+    synchronized void start(Map<Discovery.By, EndpointResolver> known, PrivateNetwork privateNetwork) {
+        network = privateNetwork;
         directories = Map.copyOf(known);
         EndpointResolver endpointResolver = endpointResolver(config);
         healthChecks = healthChecks(config);
@@ -80,7 +83,12 @@ final class EndpointMonitor implements AutoCloseable {
     private @Nullable HealthChecks healthChecks(ServiceConfig of) {
         return of.health()
                 .map(health -> new HealthChecks(
-                        health, new EndpointProbe(health, of, ticker), members, Tasks.VIRTUAL, ticker, randomness))
+                        health,
+                        new EndpointProbe(health, of, network, ticker),
+                        members,
+                        Tasks.VIRTUAL,
+                        ticker,
+                        randomness))
                 .orElse(null);
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
+import meridian.server.PrivateNetwork;
 import meridian.server.probe.GrpcHealth;
 import meridian.server.probe.Http2Probe;
 import meridian.server.probe.ProbeConnection;
@@ -19,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class EndpointProbe implements Probe {
     private final HealthConfig health;
     private final ServiceConfig config;
+    private final PrivateNetwork network;
     private final Ticker ticker;
     private volatile @Nullable SslContext tls;
 
-    EndpointProbe(HealthConfig health, ServiceConfig config, Ticker ticker) {
+    EndpointProbe(HealthConfig health, ServiceConfig config, PrivateNetwork network, Ticker ticker) {
+        this.network = network;
         this.health = health;
         this.config = config;
         this.ticker = ticker;
@@ -43,7 +46,7 @@ final class EndpointProbe implements Probe {
     public void request(Address endpoint, Duration timeout) throws IOException {
         Address address =
                 health.port().map(port -> new Address(endpoint.host(), port)).orElse(endpoint);
-        try (ProbeConnection connection = new ProbeConnection(address, timeout, ticker)) {
+        try (ProbeConnection connection = new ProbeConnection(address, network, timeout, ticker)) {
             boolean isWell = false;
             try {
                 talk(connection, address);

@@ -16,6 +16,7 @@ import meridian.edge.balance.Algorithm;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.server.PrivateNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,8 @@ public final class Service implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a required discovery source is unavailable
      */
-    public void start(Map<Discovery.By, EndpointResolver> directories) {
-        upkeep.start(directories);
+    public void start(Map<Discovery.By, EndpointResolver> directories, PrivateNetwork network) {
+        upkeep.start(directories, network);
     }
 
     /** Completes once the endpoints are known, which discovery may delay. */

@@ -69,4 +69,9 @@ public record ListenerConfig(
                         connectionsPerClientMax,
                         false);
     }
+
+    public ListenerConfig withHost(String host) {
+        return new ListenerConfig(
+                new Address(host, address.port()), tls, proxies, connectionsMax, connectionsPerClientMax, reusePort);
+    }
 }

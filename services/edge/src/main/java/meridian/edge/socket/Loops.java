@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.server.EventLoops;
+import meridian.server.PrivateNetwork;
 import meridian.server.Sockets;
 
 /** A gateway's event loops, which handle connections from accept to origin and back. Nothing may block on them. */
@@ -21,23 +22,28 @@ public final class Loops implements AutoCloseable {
     private final LoopsConfig config;
     private final Sockets sockets;
     private final DnsAddressResolverGroup names;
+    private final OriginResolver ofConnections;
+    private final OriginResolver ofDatagrams;
 
-    private Loops(LoopsConfig config, Sockets sockets) {
+    private Loops(LoopsConfig config, Sockets sockets, PrivateNetwork network) {
         this.config = config;
         this.sockets = sockets;
         this.names = new DnsAddressResolverGroup(resolver());
+        this.ofConnections = new OriginResolver(names, network, PrivateNetwork.Protocol.TCP);
+        this.ofDatagrams = new OriginResolver(names, network, PrivateNetwork.Protocol.UDP);
     }
 
     /**
      * @param shared the process's loops, used unless the configuration needs others
      * @throws IllegalArgumentException if this machine does not support the configuration
      */
-    public static Loops start(LoopsConfig config, Optional<EventLoops> shared) {
+    public static Loops start(LoopsConfig config, Optional<EventLoops> shared, PrivateNetwork network) {
         return new Loops(
                 config,
                 shared.filter(_ -> config.isUsual())
                         .map(Sockets::on)
-                        .orElseGet(() -> Sockets.alone(config.threads(), config.io())));
+                        .orElseGet(() -> Sockets.alone(config.threads(), config.io())),
+                network);
     }
 
     /** For other servers of the gateway. */
@@ -91,7 +97,7 @@ public final class Loops implements AutoCloseable {
      */
     public Bootstrap client(EventLoop loop) {
         Bootstrap client = sockets.client(loop)
-                .resolver(names)
+                .resolver(ofConnections)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true);
@@ -101,7 +107,9 @@ public final class Loops implements AutoCloseable {
 
     /** A bootstrap without a handler, for UDP sockets on the given loop. */
     public Bootstrap datagrams(EventLoop loop) {
-        return sockets.datagrams(loop).resolver(names).option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
+        return sockets.datagrams(loop)
+                .resolver(ofDatagrams)
+                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
     }
 
     boolean sharesPorts() {
@@ -115,6 +123,8 @@ public final class Loops implements AutoCloseable {
 
     @Override
     public void close() {
+        ofConnections.close();
+        ofDatagrams.close();
         names.close();
         sockets.close();
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.edge.balance.EndpointInfo;
 import meridian.edge.socket.Loops;
 import meridian.edge.socket.LoopsConfig;
+import meridian.server.PrivateNetwork;
 import meridian.server.config.Description;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ class DnsResolverTest {
     private static final byte[] SIXTH = {0x20, 1, 0xd, (byte) 0xb8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 6};
 
     private final NameServer server = new NameServer();
-    private final Loops loops = Loops.start(Description.defaults(LoopsConfig::read), Optional.empty());
+    private final Loops loops =
+            Loops.start(Description.defaults(LoopsConfig::read), Optional.empty(), PrivateNetwork.NONE);
     private final DnsResolver endpointResolver = new DnsResolver(
             new DnsConfig(
                     List.of(server.address()), Duration.ofSeconds(5), Duration.ofMillis(20), Duration.ofSeconds(60)),

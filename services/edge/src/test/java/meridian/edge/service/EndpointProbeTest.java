@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import meridian.base.Address;
 import meridian.base.Machine;
+import meridian.server.PrivateNetwork;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,7 +114,8 @@ class EndpointProbeTest {
         Origin.secure(folder, EndpointProbeTest::respond).close();
         ServiceConfig config = Services.config(
                 "{tls: {trust: " + folder.resolve("certificate.pem") + ", name: origin.test}, health: {path: /up}}");
-        EndpointProbe probe = new EndpointProbe(config.health().orElseThrow(), config, Machine.ticker());
+        EndpointProbe probe =
+                new EndpointProbe(config.health().orElseThrow(), config, PrivateNetwork.NONE, Machine.ticker());
         try (Origin renewed = Origin.secure(folder, EndpointProbeTest::respond)) {
             assertThatThrownBy(() -> probe.request(renewed.address(), TIMEOUT)).isInstanceOf(IOException.class);
             assertThatCode(() -> probe.request(renewed.address(), TIMEOUT)).doesNotThrowAnyException();
@@ -134,6 +136,7 @@ class EndpointProbeTest {
 
     private static void request(String yaml, Address address, Duration timeout) throws IOException {
         ServiceConfig config = Services.config(yaml);
-        new EndpointProbe(config.health().orElseThrow(), config, Machine.ticker()).request(address, timeout);
+        new EndpointProbe(config.health().orElseThrow(), config, PrivateNetwork.NONE, Machine.ticker())
+                .request(address, timeout);
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.edge.balance.Endpoint;
+import meridian.server.PrivateNetwork;
 import org.junit.jupiter.api.Test;
 
 class ServiceTest {
@@ -196,7 +197,7 @@ class ServiceTest {
     @Test
     void a_missing_discovery_source_is_reported() {
         Service service = services.service("{discover: {by: store, name: api}}");
-        assertThatThrownBy(() -> service.start(Map.of()))
+        assertThatThrownBy(() -> service.start(Map.of(), PrivateNetwork.NONE))
                 .hasMessageContaining("service api looks for its endpoints in store")
                 .hasMessageContaining("run it inside a node");
     }
@@ -205,7 +206,7 @@ class ServiceTest {
     void endpoints_follow_discovery() {
         Service service = services.service("{endpoints: '127.0.0.1:1', discover: {by: store, name: api}}");
         Places places = new Places();
-        service.start(Map.of(Discovery.By.STORE, places));
+        service.start(Map.of(Discovery.By.STORE, places), PrivateNetwork.NONE);
         places.report("127.0.0.1:2 region eu", "127.0.0.1:3");
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
         Endpoint stays = Services.endpoint(service, 3);
@@ -223,7 +224,7 @@ class ServiceTest {
     void endpoints_stay_until_discovery_provides_their_replacements() {
         Service service = services.service("{endpoints: '127.0.0.1:1'}");
         Places places = new Places();
-        service.start(Map.of(Discovery.By.STORE, places));
+        service.start(Map.of(Discovery.By.STORE, places), PrivateNetwork.NONE);
         service.update(Services.config("{discover: {by: store, name: old}}"));
         assertThat(Services.ports(service)).containsExactly(1);
         places.report("127.0.0.1:2");
@@ -246,7 +247,7 @@ class ServiceTest {
                                 .formatted(good.address(), other.address(), ill.address())),
                         Machine.ticker(),
                         Machine.randomness())) {
-            service.start(Map.of());
+            service.start(Map.of(), PrivateNetwork.NONE);
             awaitPorts(service, good, other);
             Endpoint silent = service.find(other.address()).orElseThrow();
             Endpoint[] others = {

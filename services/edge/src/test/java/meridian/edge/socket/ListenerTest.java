@@ -13,6 +13,7 @@ import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Network;
 import meridian.server.EventLoops;
+import meridian.server.PrivateNetwork;
 import meridian.testkit.Await;
 import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +33,7 @@ class ListenerTest {
 
     @BeforeEach
     void start() {
-        loops = Loops.start(loops(EventLoops.Io.AUTO), Optional.empty());
+        loops = Loops.start(loops(EventLoops.Io.AUTO), Optional.empty(), PrivateNetwork.NONE);
     }
 
     @AfterEach
@@ -64,7 +65,7 @@ class ListenerTest {
     @ParameterizedTest
     @EnumSource
     void connections_work_with_every_io_mechanism(EventLoops.Io io) throws IOException {
-        try (Loops own = Loops.start(loops(io), Optional.empty());
+        try (Loops own = Loops.start(loops(io), Optional.empty(), PrivateNetwork.NONE);
                 Listener listener =
                         Listener.open(own, limited(8, 8, Optional.empty()), List.of(), Machine.disk(), new WhoAmI())) {
             for (int i = 0; i < 20; i++) {

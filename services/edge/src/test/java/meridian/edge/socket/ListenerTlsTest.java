@@ -15,6 +15,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import meridian.base.Machine;
 import meridian.server.EventLoops;
+import meridian.server.PrivateNetwork;
 import meridian.testkit.Await;
 import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,7 @@ class ListenerTlsTest {
     @BeforeEach
     void start() throws Exception {
         papers = new Papers(folder);
-        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty());
+        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty(), PrivateNetwork.NONE);
     }
 
     @AfterEach

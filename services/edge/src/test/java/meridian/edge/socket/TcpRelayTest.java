@@ -16,6 +16,7 @@ import javax.net.ssl.SSLSocket;
 import meridian.base.Machine;
 import meridian.base.Network;
 import meridian.server.EventLoops;
+import meridian.server.PrivateNetwork;
 import meridian.testkit.Await;
 import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,7 @@ class TcpRelayTest {
 
     @BeforeEach
     void start() {
-        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty());
+        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty(), PrivateNetwork.NONE);
     }
 
     @AfterEach
@@ -94,7 +95,7 @@ class TcpRelayTest {
     @EnumSource(names = {"AUTO", "NIO"})
     void a_half_closed_end_can_still_read(EventLoops.Io io) throws IOException {
         loops.close();
-        loops = Loops.start(ListenerTest.loops(io), Optional.empty());
+        loops = Loops.start(ListenerTest.loops(io), Optional.empty(), PrivateNetwork.NONE);
         try (TcpOrigin origin = new TcpOrigin(connection ->
                 connection.getOutputStream().write(connection.getInputStream().readAllBytes()))) {
             Places places = new Places(origin.endpoint());

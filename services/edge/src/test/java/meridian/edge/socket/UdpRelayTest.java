@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.server.EventLoops;
+import meridian.server.PrivateNetwork;
 import meridian.testkit.Await;
 import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,7 @@ class UdpRelayTest {
 
     @BeforeEach
     void start() throws IOException {
-        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty());
+        loops = Loops.start(ListenerTest.loops(EventLoops.Io.AUTO), Optional.empty(), PrivateNetwork.NONE);
         origin = socket();
         Thread.startVirtualThread(this::echo);
     }
@@ -90,7 +91,7 @@ class UdpRelayTest {
     @EnumSource(names = {"AUTO", "NIO"})
     void each_client_gets_its_own_responses(EventLoops.Io io) throws IOException {
         loops.close();
-        loops = Loops.start(ListenerTest.loops(io), Optional.empty());
+        loops = Loops.start(ListenerTest.loops(io), Optional.empty(), PrivateNetwork.NONE);
         Places places = places();
         try (UdpRelay relay = relay(10, Duration.ofSeconds(30), places);
                 DatagramSocket one = socket();

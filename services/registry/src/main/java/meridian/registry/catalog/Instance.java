@@ -31,6 +31,10 @@ public record Instance(
         public static final Weights DEFAULT = new Weights(1, 1);
     }
 
+    public Instance withAddress(String other) {
+        return new Instance(ref, service, other, port, tags, meta, taggedAddresses, weights, tagOverride, builtIn);
+    }
+
     public boolean hasTag(String tag) {
         return tags.stream().anyMatch(each -> AsciiString.contentEqualsIgnoreCase(each, tag));
     }

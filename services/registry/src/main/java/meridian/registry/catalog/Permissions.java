@@ -8,10 +8,11 @@ import meridian.access.Permission.Action;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.component.AccessControl;
+import meridian.component.ServiceDirectory.AddressPolicy;
 import meridian.server.AdminResponse;
 
 /** What a caller may do in the registry. */
-public record Permissions(Caller caller, Authorizer authorizer) {
+public record Permissions(Caller caller, Authorizer authorizer, AddressPolicy addresses) {
     /** Services, prepared queries and events, by their names in lower case. */
     public static final String SERVICE = "service";
 
@@ -22,7 +23,25 @@ public record Permissions(Caller caller, Authorizer authorizer) {
     public static final String KEY = "registry-key";
 
     public static Permissions of(Caller caller, AccessControl access) {
-        return new Permissions(caller, access.authorizer(caller));
+        return new Permissions(caller, access.authorizer(caller), AddressPolicy.ANY);
+    }
+
+    public Permissions with(AddressPolicy policy) {
+        return new Permissions(caller, authorizer, policy);
+    }
+
+    /** Returns an instance as the caller may register it. */
+    public Instance withPermittedAddress(Instance instance) {
+        try {
+            return instance.withAddress(addresses.hostFor(
+                    Caller.nameOf(caller),
+                    instance.ref().node().name(),
+                    instance.service(),
+                    instance.address(),
+                    instance.port()));
+        } catch (IllegalArgumentException e) {
+            throw new RegistryException(AdminResponse.FORBIDDEN, "Permission denied: " + e.getMessage());
+        }
     }
 
     public static RegistryException denied(String needed) {

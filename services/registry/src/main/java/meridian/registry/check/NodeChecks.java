@@ -56,7 +56,8 @@ public final class NodeChecks implements CheckEnvironment, AutoCloseable {
         this.node = node;
         this.replica = replica;
         this.writer = writer;
-        this.prober = new Prober(config, node.environment().ticker(), node.sandboxes(), replica::catalog);
+        this.prober = new Prober(
+                config, node.environment().ticker(), node.sandboxes(), node.privateNetwork(), replica::catalog);
         this.permits = new ProbePermits(config.concurrentMax());
         this.executed = counter(node, "executed");
         this.skipped = counter(node, "skipped");

@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -39,6 +38,7 @@ import meridian.registry.catalog.CheckDefinition;
 import meridian.registry.catalog.Health;
 import meridian.registry.catalog.Probe;
 import meridian.registry.catalog.Ref;
+import meridian.server.PrivateNetwork;
 import meridian.server.Tasks;
 import meridian.server.probe.GrpcHealth;
 import meridian.server.probe.Http2Probe;
@@ -61,12 +61,14 @@ final class Prober {
     private final CheckConfig config;
     private final Ticker ticker;
     private final Sandboxes sandboxes;
+    private final PrivateNetwork network;
     private final Supplier<Catalog> catalog;
     private final Map<TlsKind, SslContext> contexts = new ConcurrentHashMap<>();
 
     private record TlsKind(boolean skipVerify, boolean http2) {}
 
-    Prober(CheckConfig config, Ticker ticker, Sandboxes sandboxes, Supplier<Catalog> catalog) {
+    Prober(CheckConfig config, Ticker ticker, Sandboxes sandboxes, PrivateNetwork network, Supplier<Catalog> catalog) {
+        this.network = network;
         this.sandboxes = sandboxes;
         this.config = config;
         this.ticker = ticker;
@@ -88,7 +90,7 @@ final class Prober {
             return switch (check.probe()) {
                 case Probe.Http http -> http(http, check.timeout());
                 case Probe.Tcp tcp -> {
-                    new ProbeConnection(tcp.target(), check.timeout(), ticker).close();
+                    new ProbeConnection(tcp.target(), network, check.timeout(), ticker).close();
                     yield success(tcp);
                 }
                 case Probe.Udp udp -> udp(udp, check.timeout());
@@ -144,7 +146,7 @@ final class Prober {
         probe.headers().forEach(headers::set);
         String path = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                 + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
-        try (ProbeConnection connection = new ProbeConnection(probe.target(), timeout, ticker)) {
+        try (ProbeConnection connection = new ProbeConnection(probe.target(), network, timeout, ticker)) {
             secure(connection, probe.target(), probe.tls(), false);
             return new ProbeRequest(
                             HttpMethod.valueOf(probe.method()),
@@ -158,7 +160,7 @@ final class Prober {
     }
 
     private Observation grpc(Probe.Grpc probe, Duration timeout) throws IOException {
-        try (ProbeConnection connection = new ProbeConnection(probe.target(), timeout, ticker)) {
+        try (ProbeConnection connection = new ProbeConnection(probe.target(), network, timeout, ticker)) {
             secure(connection, probe.target(), probe.tls(), true);
             GrpcHealth.check(Http2Probe.request(
                     connection,
@@ -197,10 +199,9 @@ final class Prober {
         }
     }
 
-    private static Observation udp(Probe.Udp probe, Duration timeout) throws IOException {
+    private Observation udp(Probe.Udp probe, Duration timeout) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(
-                    InetAddress.getByName(probe.target().host()), probe.target().port());
+            socket.connect(ProbeConnection.resolve(probe.target(), network, PrivateNetwork.Protocol.UDP, timeout));
             socket.setSoTimeout((int) Math.clamp(timeout.toMillis() / 2, 1, UDP_WAIT_MILLIS_MAX));
             socket.send(new DatagramPacket(new byte[1], 1));
             socket.receive(new DatagramPacket(new byte[1], 1));

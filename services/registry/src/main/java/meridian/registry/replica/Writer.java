@@ -25,6 +25,7 @@ import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
+import meridian.component.ServiceDirectory.AddressPolicy;
 import meridian.registry.catalog.Permissions;
 import meridian.registry.catalog.RegistryException;
 import meridian.registry.catalog.Stored;
@@ -135,7 +136,9 @@ public final class Writer {
         for (Iterator<Pending> waiting = queue.iterator(); waiting.hasNext() && !batch.isFull(); ) {
             Pending pending = waiting.next();
             try {
-                results.put(pending, batch.add(pending.commands, Permissions.of(pending.caller, node.access())));
+                Permissions permissions = Permissions.of(pending.caller, node.access())
+                        .with(node.services().find(AddressPolicy.class).orElse(AddressPolicy.ANY));
+                results.put(pending, batch.add(pending.commands, permissions));
             } catch (RuntimeException e) {
                 pending.result.completeExceptionally(e);
             }

@@ -62,7 +62,7 @@ public sealed interface CatalogCommand extends Command {
             requireWritable(edit, instance.ref());
             requireNode(edit, instance.ref());
             namesakes(edit, Instance.class, instance.ref()).forEach(edit.permissions()::requireWrite);
-            edit.put(instance);
+            edit.put(edit.permissions().withPermittedAddress(instance));
         }
     }
 

@@ -13,6 +13,7 @@ import meridian.registry.catalog.Check;
 import meridian.registry.catalog.CheckDefinition;
 import meridian.registry.catalog.Health;
 import meridian.registry.catalog.Probe;
+import meridian.server.PrivateNetwork;
 import meridian.server.Tasks;
 import meridian.server.sandbox.SandboxConfig;
 import meridian.server.sandbox.Sandboxes;
@@ -31,6 +32,7 @@ class ProberTest {
                 new CheckConfig(enabled, Optional.empty(), 1, List.of()),
                 Machine.ticker(),
                 new Sandboxes(SandboxConfig.DEFAULT, file.resolveSibling("sandbox"), List.of()),
+                PrivateNetwork.NONE,
                 () -> {
                     throw new AssertionError("A script needs no catalog.");
                 });

@@ -278,7 +278,7 @@ final class Agent implements AutoCloseable {
     /** Removes what a process has registered itself. If that fails, its own health check there will. */
     void deregister(int port) {
         if (port > 0) {
-            Tasks.run(() -> node.services().use(ServiceDirectory.class).deregister(port));
+            Tasks.run(() -> node.services().use(ServiceDirectory.class).deregister(address(port)));
         }
     }
 

@@ -23,6 +23,7 @@ import meridian.run.InstanceStatus.Phase;
 import meridian.run.ProcessSpec;
 import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseProcess;
+import meridian.server.PrivateNetwork;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
@@ -149,7 +150,7 @@ final class ManagedProcess implements Supervisor.Program {
     }
 
     Optional<ServiceDirectory.Registration> registration() {
-        return Optional.of(new ServiceDirectory.Registration(id, template.service(), port))
+        return Optional.of(new ServiceDirectory.Registration(id, template.service(), agent.address(port)))
                 .filter(_ -> spec.listens() && phase() == Phase.READY);
     }
 
@@ -251,7 +252,7 @@ final class ManagedProcess implements Supervisor.Program {
                 return Optional.empty();
             }
             Address address = agent.address(port);
-            try (ProbeConnection connection = new ProbeConnection(address, CHECK_TIMEOUT, ticker)) {
+            try (ProbeConnection connection = new ProbeConnection(address, PrivateNetwork.NONE, CHECK_TIMEOUT, ticker)) {
                 int status = !spec.health().isHttp()
                         ? HttpURLConnection.HTTP_OK
                         : new ProbeRequest(
