@@ -1,6 +1,7 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,8 +113,9 @@ public interface ClientProtocol {
      *
      * @param host at which others reach it
      * @param variables those that do not come from the protocols, such as the ones in its file
+     * @param nodeAuthorities the CAs for the node's own connections. The file in the target's TLS settings may exist only in the instance
      */
-    record Instance(String host, Map<String, String> variables) {}
+    record Instance(String host, Map<String, String> variables, Optional<Path> nodeAuthorities) {}
 
     /** @param token an API token of the user */
     record Login(String user, String token) {}

@@ -38,10 +38,14 @@ final class S3Protocol implements ClientProtocol {
     @Override
     public Map<String, String> variables(Target target) {
         String endpoint = url(target.addresses().getFirst(), target.tls().isPresent());
-        AccessKey key = target.login()
-                .map(login ->
-                        client(endpoint, target.tls()).withKeyOf(login.token()).key())
-                .orElse(AccessKey.OPEN);
+        Optional<Remote.ClientTls> own = target.tls();
+        if (own.isPresent() && target.instance().isPresent()) {
+            own = target.instance().get().nodeAuthorities().map(file -> new Remote.ClientTls(file, null, null));
+        }
+        AccessKey key = AccessKey.OPEN;
+        if (target.login().isPresent()) {
+            key = client(endpoint, own).withKeyOf(target.login().get().token()).key();
+        }
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("AWS_ENDPOINT_URL", endpoint);
         variables.put("AWS_ACCESS_KEY_ID", key.id());

@@ -19,7 +19,7 @@ class PostgresComponentTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of("shop"),
-                        Optional.of(new ClientProtocol.Instance("node", own))));
+                        Optional.of(new ClientProtocol.Instance("node", own, Optional.empty()))));
     }
 
     @Test

@@ -185,7 +185,7 @@ final class Launch {
         Map<String, String> known = new HashMap<>(identity);
         known.putAll(secrets);
         ClientProtocol.Instance instance =
-                new ClientProtocol.Instance(host, Expansion.of(spec, known).variables());
+                new ClientProtocol.Instance(host, Expansion.of(spec, known).variables(), agent.node.settings().peerTls().flatMap(tls -> tls.authorities()));
         return agent.clientVariables.of(account, instance, temporary);
     }
 
