@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks";
-import type { DeployInstanceSummary, DeployJobStatus, DeployReleaseSummary, DeployRunSummary, DeployStatus, NodeApplication } from "@console/api";
+import type { DeployInstanceSummary, DeployJobStatus, DeployReleaseSummary, DeployRunSummary, DeployStatus, DeployVolumeStatus, NodeApplication } from "@console/api";
 import { get, may, pathOf, send } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Chart } from "@console/pieces/chart";
@@ -9,7 +9,7 @@ import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
 import { usePolled, useRequest } from "@console/request";
-import { count, duration, exactly, say, several } from "@console/text";
+import { bytes, count, duration, exactly, say, several } from "@console/text";
 import type { State } from "@console/types";
 import { type Counts, type Rates, ratesBetween } from "./traffic";
 
@@ -62,6 +62,14 @@ const INSTANCES: Column<Instance>[] = [
   { title: "Requests", class: "n", cell: ({ responses }) => count(responses.count) },
   { title: "Errors", class: "n", cell: ({ responses }) => count(responses.errors) },
   { title: "Mean latency", class: "n", cell: ({ responses }) => (responses.count ? say(responses.latencySeconds / responses.count, "s") : "") },
+];
+const VOLUMES: Column<DeployVolumeStatus>[] = [
+  { title: "Volume", class: "name", cell: (row) => row.name },
+  { title: "Service", cell: (row) => row.service },
+  { title: "Node", cell: (row) => row.node },
+  { title: "Used", class: "n", cell: (row) => (row.usedBytes ? bytes(row.usedBytes) : "") },
+  { title: "Size", class: "n", cell: (row) => (row.sizeBytes ? bytes(row.sizeBytes) : "") },
+  { title: "Note", class: "wrap", cell: (row) => row.note },
 ];
 const RELEASES: Column<DeployReleaseSummary>[] = [
   { title: "Release", class: "name", cell: (row) => row.number },
@@ -147,7 +155,7 @@ function Application({ name }: { name: string }) {
       <Summary state={stateOf(status.state)} title={`${name} is ${status.state}, at release ${status.release}`}>
         {status.reason}{" "}
         {urls.map((url) => (
-          <a key={url} href={url} rel="noreferrer">
+          <a key={url} href={url.startsWith("http") ? url : undefined} rel="noreferrer">
             {url}{" "}
           </a>
         ))}
@@ -166,6 +174,11 @@ function Application({ name }: { name: string }) {
           </Section>
           <Traffic instances={instances} at={requested.at} />
         </>
+      )}
+      {!!status.volumes?.length && (
+        <Section title="Volumes" about="each has one copy">
+          <Table name="Volumes" columns={VOLUMES} rows={status.volumes} id={(row) => row.name} />
+        </Section>
       )}
       <Section title="Releases" about="the newest first">
         <Table name="Releases" columns={RELEASES} rows={releases.slice(0, ROWS_SHOWN)} id={(row) => String(row.number)} />

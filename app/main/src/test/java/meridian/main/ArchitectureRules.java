@@ -119,7 +119,9 @@ final class ArchitectureRules {
                             "node",
                             "pipeline")),
             Map.entry("sso", List.of("base", "server", "access", "store", "command", "cluster", "api", "component")),
-            Map.entry("run", List.of("base", "server", "access", "store", "command", "cluster", "api", "component")),
+            Map.entry(
+                    "run",
+                    List.of("base", "server", "access", "net", "store", "command", "cluster", "api", "component")),
             Map.entry(
                     "autoscale",
                     List.of("base", "server", "access", "store", "command", "cluster", "api", "component", "run")),

@@ -581,6 +581,7 @@ class NodeConfigTest {
                                                 1 << 20,
                                                 2L << 30,
                                                 3,
+                                                ProcessConfig.Isolation.AUTO,
                                                 "docker",
                                                 List.of("--init")),
                                         Map.of(

@@ -58,6 +58,12 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
      */
     String showOutput(String application, String failure);
 
+    /** Returns whether the application has volumes, which outlast its releases. */
+    boolean hasVolumes(String application);
+
+    /** Deletes them, after its services. */
+    void deleteVolumes(String application);
+
     @Override
     default Optional<Releases<S>> releases() {
         return Optional.of(this);

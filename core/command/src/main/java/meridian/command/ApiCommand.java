@@ -91,11 +91,17 @@ public final class ApiCommand<Q, R> extends RemoteCommand {
 
     /** Returns the command {@code delete} for something that holds data, which asks for confirmation. */
     public static CommandEntry delete(ApiCall<String, Boolean> call, String example, String noun) {
-        return CommandEntry.of("delete", () -> {
-            ApiCommand<String, Boolean> command = new ApiCommand<>(call, example);
+        return delete("delete", call, example, name -> noun + " \"" + name + "\"");
+    }
+
+    /** @param subject describes what a request deletes */
+    public static <Q> CommandEntry delete(
+            String name, ApiCall<Q, Boolean> call, String example, Function<Q, String> subject) {
+        return CommandEntry.of(name, () -> {
+            ApiCommand<Q, Boolean> command = new ApiCommand<>(call, example);
             Confirmation confirmation = new Confirmation();
-            command.before = name -> confirmation.require(noun + " \"" + name + "\"");
-            command.after = (name, _) -> command.screen.print("Deleted " + noun + " \"" + name + "\".");
+            command.before = request -> confirmation.require(subject.apply(request));
+            command.after = (request, _) -> command.screen.print("Deleted " + subject.apply(request) + ".");
             return command.line.addMixin("confirmation", confirmation);
         });
     }

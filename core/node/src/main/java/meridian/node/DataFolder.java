@@ -4,6 +4,7 @@ import static meridian.server.Refusal.Code.REFUSED;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import meridian.access.AuditLog;
 import meridian.base.Disk;
@@ -17,6 +18,7 @@ import meridian.component.PendingRestore;
 import meridian.component.Quarantine;
 import meridian.raft.RaftConfig;
 import meridian.server.Refusal;
+import meridian.server.sandbox.Sandboxes;
 
 /** A node's open data folder: locked, and verified to belong to this node. */
 public final class DataFolder implements AutoCloseable {
@@ -231,9 +233,11 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
-        for (Path file : disk.walk(path)) {
-            Path entry = path.relativize(file).getName(0);
-            if (node.componentTypes().stream().anyMatch(component -> component.alsoOwns(entry.toString()))) {
+        // Some of these folders have the files of applications, which this user may be unable to list.
+        for (String entry : Objects.requireNonNullElse(path.toFile().list(), new String[0])) {
+            if (node.componentTypes().stream().anyMatch(component -> component.alsoOwns(entry))) {
+                Sandboxes.delete(path.resolve(entry));
+                // This reports what is left.
                 disk.delete(path.resolve(entry));
             }
         }

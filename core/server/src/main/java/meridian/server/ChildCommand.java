@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Wraps the command line of a child process, so that the process runs as its own user and ends when the node dies. */
@@ -39,27 +38,23 @@ public final class ChildCommand {
      * sandbox, which makes it the leader of a group.
      *
      * @param lease if present, the group is also stopped when the node has written no byte to it for so long, even if the node is suspended
-     * @param cleanup a command that runs before SIGKILL; empty for none
      */
-    public static List<String> stoppingItsGroup(
-            Optional<String> user, Optional<Duration> lease, List<String> cleanup, List<String> command) {
+    public static List<String> stoppingItsGroup(Optional<String> user, Optional<Duration> lease, List<String> command) {
         String waiting = lease.map(time ->
                         "while [ -n \"$(timeout -s KILL " + time.toSeconds() + " head -c 1 <&3)\" ]; do :; done")
                 .orElse("read -r _ <&3");
-        String cleaning = cleanup.isEmpty()
-                ? ":"
-                : cleanup.stream().map(ChildCommand::quoted).collect(Collectors.joining(" "));
         // It leaves a shell in the process group, which reads standard input, and then stops the group.
         String script = """
                 exec 3<&0 </dev/null >&2
-                ( (trap '' TERM; %s; kill -s TERM 0; sleep 2; %s; kill -s KILL 0) >/dev/null 2>&1 & )
+                ( (trap '' TERM; %s; kill -s TERM 0; sleep 2; kill -s KILL 0) >/dev/null 2>&1 & )
                 exec "$@" 3<&-
-                """.formatted(waiting, cleaning);
+                """.formatted(waiting);
         return join(List.of("sh", "-c", script, "sh"), asUser(user, List.of(), command));
     }
 
-    private static String quoted(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
+    /** @param user empty for the node's own */
+    public static List<String> asUser(Optional<String> user, List<String> command) {
+        return asUser(user, List.of(), command);
     }
 
     /** Returns whether {@link #signalled} works on this machine. The {@code setpriv} of BusyBox lacks the option. */

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Backoff;
 import meridian.base.Environment;
 import meridian.server.sandbox.Child;
+import meridian.server.sandbox.DelegatedProcess;
 import meridian.server.sandbox.Sandbox;
 import meridian.server.sandbox.Sandboxes;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,10 @@ public final class Supervisor implements AutoCloseable {
         default ProcessBuilder builder(List<String> command) throws InterruptedException {
             return new ProcessBuilder(
                     ChildCommand.canSignal() ? ChildCommand.signalled("KILL", Optional.empty(), command) : command);
+        }
+
+        default Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
+            return sandbox.start(builder(command));
         }
 
         /** Returns when the process is ready. Its standard input and output belong to the program. */
@@ -230,8 +235,7 @@ public final class Supervisor implements AutoCloseable {
             } catch (RuntimeException e) {
                 return violationOf(child).orElseThrow(() -> e);
             } finally {
-                // Unlike the process, its handle leaves the streams open.
-                process.toHandle().destroyForcibly();
+                DelegatedProcess.kill(process);
                 awaitLastLines();
                 awaitExit(process.destroyForcibly(), Duration.ofNanos(Long.MAX_VALUE));
             }
@@ -258,14 +262,13 @@ public final class Supervisor implements AutoCloseable {
 
     private Child launch() throws IOException, InterruptedException {
         Sandbox sandbox = sandboxes.create(settings.name).memory(settings.memoryBytesMax);
-        ProcessBuilder builder;
+        Child child;
         try {
-            builder = program.builder(program.command(sandbox));
-        } catch (InterruptedException | RuntimeException e) {
+            child = program.start(program.command(sandbox), sandbox);
+        } catch (IOException | InterruptedException | RuntimeException e) {
             sandbox.discard();
             throw e;
         }
-        Child child = sandbox.start(builder);
         Process process = child.process();
         lastLogLine = "";
         logEnded = Tasks.run(() -> copyLog(process), Tasks.onPlatformThread(settings.name + "-log"))

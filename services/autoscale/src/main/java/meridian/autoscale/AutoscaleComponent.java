@@ -2,6 +2,7 @@ package meridian.autoscale;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.api.ResourceKind;
 import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
@@ -72,7 +73,8 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     /** A restored target does not start by itself: the original cluster may still scale the same workload. */
     @Override
     public List<String> stateNotRestored() {
-        return List.of(ScaleState.POOLS, ScaleState.DECISIONS, LocalRuntime.FLEETS);
+        return Stream.concat(Stream.of(ScaleState.POOLS, ScaleState.DECISIONS), LocalRuntime.NOT_RESTORED.stream())
+                .toList();
     }
 
     @Override

@@ -34,6 +34,10 @@ public record ServicePolicy(Policy policy, @JsonValue String keys) {
         return policy.min();
     }
 
+    public int max() {
+        return policy.max();
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof ServicePolicy that && policy.equals(that.policy);

@@ -72,6 +72,27 @@ public final class DeployApi {
             SecretName.class,
             Boolean.class);
 
+    public static final ApiCall<VolumeMove, Boolean> MOVE_VOLUME = new ApiCall<>(
+            "POST applications/{name}/volumes/move",
+            "Begins to move a volume to another node. Its service is stopped meanwhile.",
+            VolumeMove.class,
+            Boolean.class);
+    public static final ApiCall<VolumeId, Boolean> DETACH_VOLUME = new ApiCall<>(
+            "POST applications/{name}/volumes/detach",
+            "Sets a volume's files aside on their node, so that it can be restored. Its service is stopped until then.",
+            VolumeId.class,
+            Boolean.class);
+    public static final ApiCall<VolumeId, Boolean> DELETE_VOLUME = new ApiCall<>(
+            "POST applications/{name}/volumes/delete",
+            "Deletes a volume's files on all nodes. A service that still has it gets an empty one.",
+            VolumeId.class,
+            Boolean.class);
+
+    public static final ApiCall<String, Boolean> PRUNE_VOLUMES = ApiCall.named(
+            "POST applications/{name}/volumes/prune",
+            "Deletes the files of an application's volumes that nodes have set aside.",
+            Boolean.class);
+
     private DeployApi() {}
 
     public enum State {
@@ -93,9 +114,39 @@ public final class DeployApi {
     /**
      * @param release the newest that has succeeded; 0 for none
      * @param reason for its state
+     * @param volumes null from a node of version 1.0.0
      */
     public record Status(
-            String name, State state, String reason, int release, List<ServiceStatus> services, List<JobStatus> jobs) {}
+            String name,
+            State state,
+            String reason,
+            int release,
+            List<ServiceStatus> services,
+            List<JobStatus> jobs,
+            @Nullable List<VolumeStatus> volumes) {}
+
+    /**
+     * @param service empty if none has it any more
+     * @param node empty if it has no files
+     * @param usedBytes null if its node has not measured it
+     * @param note what a failure would mean, or what is wrong
+     */
+    public record VolumeStatus(
+            String name,
+            String service,
+            String node,
+            @Nullable Long usedBytes,
+            @Nullable Long sizeBytes,
+            String note) {}
+
+    public record VolumeId(
+            String name,
+            @JsonPropertyDescription("The volume.") String volume) {}
+
+    public record VolumeMove(
+            String name,
+            @JsonPropertyDescription("The volume.") String volume,
+            @JsonPropertyDescription("Its new node.") String node) {}
 
     /** @param source its build or its image */
     public record ServiceStatus(String name, String source, List<String> urls, List<RegionStatus> regions) {}

@@ -16,6 +16,7 @@ import meridian.deploy.command.SecretCommands;
 import meridian.deploy.spec.ProgramsKind;
 import meridian.deploy.spec.QuotaKind;
 import meridian.deploy.state.DeployState;
+import meridian.run.Volumes;
 import meridian.server.config.Fields;
 
 /** Deploys the services and jobs of applications. Their instances are targets of the autoscaler, which must start before it. */
@@ -37,7 +38,7 @@ public final class DeployComponent implements Component<DeployConfig> {
 
     @Override
     public boolean alsoOwns(String entry) {
-        return entry.equals(BuildCache.FOLDER);
+        return entry.equals(BuildCache.FOLDER) || entry.equals(Volumes.FOLDER);
     }
 
     @Override

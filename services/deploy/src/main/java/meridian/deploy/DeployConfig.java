@@ -17,7 +17,7 @@ public record DeployConfig(
                 "run-lease",
                 Kinds.PERIOD,
                 "15s",
-                "A node stops its runs of jobs and release commands when it has not reached a majority for this long. Others wait a little longer before they start the next.");
+                "A node stops its runs of jobs and release commands when it has not reached a majority for this long. Others wait a little longer before they start the next. An instance with a volume stops after four times as long.");
         fields.check(
                 lease.toSeconds() >= LEASE_SECONDS_MIN,
                 "run-lease",

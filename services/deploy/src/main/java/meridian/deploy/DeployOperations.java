@@ -26,6 +26,8 @@ import meridian.deploy.state.Run;
 import meridian.node.application.Applications;
 import meridian.run.GroupName;
 import meridian.run.ReleaseProcess;
+import meridian.run.VolumeName;
+import meridian.run.Volumes;
 import meridian.server.Refusal;
 
 /** Serves {@link DeployApi} and {@link BuildApi}. */
@@ -73,6 +75,7 @@ final class DeployOperations {
         api.local(DeployApi.LOGS, this::logs);
         registerRuns(api);
         registerUploads(api);
+        registerVolumes(parts.node().api().forRoot());
     }
 
     /** The audit log names the command, since no release records it. Outside the residency it names only the job. */
@@ -122,6 +125,26 @@ final class DeployOperations {
                         ? run.cancelled(parts.node().environment().clock().unixMillis(), "a user has cancelled it")
                         : run);
             });
+            return true;
+        });
+    }
+
+    private void registerVolumes(Endpoints api) {
+        Volumes volumes = parts.runtime().volumes();
+        api.audited(DeployApi.MOVE_VOLUME, (_, wanted) -> {
+            volumes.move(new VolumeName(wanted.name(), wanted.volume()), wanted.node());
+            return true;
+        });
+        api.audited(DeployApi.PRUNE_VOLUMES, (_, name) -> {
+            volumes.prune(valid(name));
+            return true;
+        });
+        api.audited(DeployApi.DETACH_VOLUME, (_, wanted) -> {
+            volumes.detach(new VolumeName(wanted.name(), wanted.volume()));
+            return true;
+        });
+        api.audited(DeployApi.DELETE_VOLUME, (_, wanted) -> {
+            volumes.delete(new VolumeName(wanted.name(), wanted.volume()));
             return true;
         });
     }

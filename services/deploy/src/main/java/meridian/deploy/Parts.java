@@ -59,4 +59,8 @@ record Parts(
             request.require(application, Denials.ofOwner(request.user(), "running an application"));
         }
     }
+
+    ApplicationVolumes volumes() {
+        return new ApplicationVolumes(node, state, runtime.volumes());
+    }
 }

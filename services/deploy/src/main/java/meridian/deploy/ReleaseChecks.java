@@ -3,15 +3,19 @@ package meridian.deploy;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.api.Request;
 import meridian.autoscale.ServicePolicy;
 import meridian.autoscale.ServiceTargets;
+import meridian.base.NodeId;
 import meridian.component.ServiceRoutes;
 import meridian.deploy.rollout.ReleaseChange;
 import meridian.deploy.spec.Programs;
@@ -24,6 +28,7 @@ import meridian.run.ProcessRuntime;
 import meridian.run.ProcessSpec;
 import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseProcess;
+import meridian.run.VolumeName;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.server.config.InvalidConfigException;
@@ -59,7 +64,12 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             attempt(
                     problems,
                     () -> runtime.requireNoCredentials(service.process().withCommand(service.before())));
+            if (!service.process().spec().ports().published().isEmpty()) {
+                isolationGap(service.regions())
+                        .ifPresent(gap -> problems.add(service.process().service() + " cannot publish ports: " + gap));
+            }
         }
+        problems.addAll(volumeProblems(next));
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }
@@ -78,6 +88,29 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 .toList());
     }
 
+    private List<String> volumeProblems(Programs next) {
+        List<String> problems = new ArrayList<>();
+        Set<VolumeName> seen = new HashSet<>();
+        next.services().forEach((name, service) -> {
+            for (VolumeName volume : service.process().volumes().keySet()) {
+                if (!seen.add(volume)) {
+                    problems.add(
+                            "two services have the volume " + volume.name() + ", but only one instance can use it");
+                }
+                if (service.policy().max() > 1) {
+                    problems.add(name + " has a volume, so it can have only one instance");
+                }
+                isolationGap(service.regions()).ifPresent(gap -> problems.add(name + " cannot have a volume: " + gap));
+                parts.volumes()
+                        .regionOf(volume)
+                        .filter(region -> !service.regions().contains(region))
+                        .ifPresent(region -> problems.add("the volume " + volume.name() + " is in " + region + ": run "
+                                + name + " there, or first use `meridian app volume move`"));
+            }
+        });
+        return problems;
+    }
+
     private static void attempt(List<String> problems, Runnable check) {
         try {
             check.run();
@@ -94,19 +127,41 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             ProcessSpec.Allowance wanted = sandboxOf(process);
             boolean isGranted =
                     wanted.equals(ProcessSpec.Allowance.DEFAULT) || (old != null && wanted.equals(sandboxOf(old)));
+            List<Integer> nodePorts =
+                    old == null ? List.of() : old.spec().ports().ofNode();
+            if (!nodePorts.containsAll(process.spec().ports().ofNode())) {
+                denials.add("Permission denied: adding to the node-ports of " + name + " requires the root role.");
+            }
+            process.volumes().forEach((volume, mount) -> {
+                ProcessSpec.Storage.Mount known =
+                        old == null ? null : old.volumes().get(volume);
+                if (known == null || known.bytesMax() < mount.bytesMax()) {
+                    denials.add("Permission denied: adding or enlarging the volume " + volume.name()
+                            + " requires the root role.");
+                }
+            });
+            // Without a network of its own, a process would take these ports of the machine.
+            ProcessSpec.Ports ports = process.spec().ports();
+            if (ports.hasIncoming()
+                    && process.image().isEmpty()
+                    && (old == null || !ports.equals(old.spec().ports()))
+                    && isolationGap(next.regionsOf(name)).isPresent()) {
+                denials.add("Permission denied: without isolation, changing the ports of " + name
+                        + " requires the root role.");
+            }
             if (!isGranted) {
                 denials.add("Permission denied: changing the sandbox of " + name + " requires the root role.");
             }
         });
-        // The nodes may hold the images of others, and a container can listen on any port.
+        // The nodes may hold the images of others.
         repositories(next)
                 .filter(repository -> repositories(current).noneMatch(repository::equals))
                 .forEach(repository ->
                         denials.add("Permission denied: the new image " + repository + " requires the root role."));
         next.routes().stream()
-                .filter(route -> current.routes().stream().noneMatch(old -> isSame(old, route)))
+                .filter(route -> current.routes().stream().noneMatch(old -> old.overlaps(route)))
                 .forEach(route ->
-                        denials.add("Permission denied: the new route " + written(route) + " requires the root role."));
+                        denials.add("Permission denied: the new " + route.describe() + " requires the root role."));
         Authorizer account = parts.node().access().authorizer(Request.callerOf(ApplicationFile.accountOf(application)));
         List<ServicePolicy> policies =
                 current.services().values().stream().map(Service::policy).toList();
@@ -129,12 +184,24 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 .map(Origin::repositoryOf);
     }
 
-    private static boolean isSame(ServiceRoutes.Route one, ServiceRoutes.Route other) {
-        return one.host().equals(other.host()) && one.path().equals(other.path());
+    /** Returns what the nodes that will run the processes do not isolate. */
+    Optional<String> isolationNotice(Programs programs) {
+        Set<String> regions = new HashSet<>();
+        programs.processes().keySet().forEach(name -> regions.addAll(programs.regionsOf(name)));
+        return isolationGap(regions)
+                .map(gap ->
+                        gap + ". Its processes share that machine's network and process table with other applications,"
+                                + " and cannot reach its services by name.");
     }
 
-    private static String written(ServiceRoutes.Route route) {
-        return route.host().isEmpty() && route.path().isEmpty() ? "/" : route.host() + route.path();
+    private Optional<String> isolationGap(Collection<String> regions) {
+        Set<NodeId> nodes = parts.node()
+                .cluster()
+                .nodes(each -> regions.contains(each.site().region()));
+        return parts.runtime().isolationGaps().entrySet().stream()
+                .filter(each -> nodes.contains(each.getKey()))
+                .findFirst()
+                .map(each -> each.getKey() + " does not isolate the application (" + each.getValue() + ")");
     }
 
     private void checkRoutes(List<ServiceRoutes.Route> own) {
@@ -143,8 +210,8 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         List<ServiceRoutes.Route> all =
                 new ArrayList<>(others.values().stream().flatMap(List::stream).toList());
         for (ServiceRoutes.Route route : own) {
-            all.stream().filter(other -> isSame(other, route)).findFirst().ifPresent(other -> {
-                throw new Refusal(REFUSED, "the route " + written(route) + " already leads to " + other.service());
+            all.stream().filter(other -> other.overlaps(route)).findFirst().ifPresent(other -> {
+                throw new Refusal(REFUSED, "the " + route.describe() + " already leads to " + other.service());
             });
             all.add(route);
         }

@@ -6,6 +6,7 @@ import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +34,11 @@ import meridian.deploy.state.DeployState.Draft;
 import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
-import meridian.run.Origin;
+import meridian.run.Image;
+import meridian.run.ProcessSpec;
+import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
+import meridian.store.log.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the releases of applications: for {@code apply}, a rollback, a restart, or a changed secret. */
@@ -101,9 +105,16 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         String application = change.name();
         Programs declared = programsOf(change);
         String sections = change.wanted().text();
-        Map<String, String> images = new HashMap<>();
+        Map<String, Image> images = new HashMap<>();
         parts.credentials().noteDeployment(request, application);
-        Programs pinned = declared.withOrigins(origin -> pinned(origin, images, progress));
+        Programs pinned = declared.withProcesses((name, process) -> pinned(name, process, images, progress));
+        declared.services()
+                .forEach((name, service) -> service.process()
+                        .image()
+                        .ifPresent(tag -> requireVolumesOf(
+                                Objects.requireNonNull(images.get(tag)),
+                                name,
+                                service.process().spec())));
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Deployment seen = awaitIdle(application, progress);
             Release current = state.release(application, seen.current());
@@ -124,7 +135,12 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                     _ -> false,
                     new Draft(request.owner(), Cause.APPLY, "", differences, sections));
             if (number.isPresent()) {
-                return awaitEnd(application, number.getAsInt(), progress);
+                List<String> lines = new ArrayList<>(List.of(awaitEnd(application, number.getAsInt(), progress)));
+                new ReleaseChecks(parts, request, application)
+                        .isolationNotice(programs)
+                        .ifPresent(lines::add);
+                lines.addAll(parts.volumes().notices(application));
+                return String.join("\n", lines).strip();
             }
         }
         throw busy(application);
@@ -158,16 +174,38 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 BUSY, "Another release of \"" + application + "\" is in progress: try again when it has ended.");
     }
 
-    private Origin pinned(Origin origin, Map<String, String> images, Consumer<String> progress) {
-        String image = origin.image();
-        if (image == null) {
-            return origin;
+    private ReleaseProcess pinned(
+            String name, ReleaseProcess process, Map<String, Image> images, Consumer<String> progress) {
+        String tag = process.origin().image();
+        if (tag == null) {
+            return process;
         }
-        String reference = images.computeIfAbsent(image, _ -> {
-            progress.accept("Resolving " + image + ".");
-            return parts.runtime().pinImage(image);
+        Image image = images.computeIfAbsent(tag, _ -> {
+            progress.accept("Resolving " + tag + ".");
+            return parts.runtime().pinImage(tag);
         });
-        return origin.withImage(reference);
+        ProcessSpec spec = process.spec();
+        if (spec.listens() && parts.node().group().featureLevel() >= FeatureLevel.NEW_PROCESS_KEYS) {
+            ProcessSpec.Ports ports = spec.ports().orThoseOf(image);
+            if (spec.ports().main() == 0 && image.ports().size() > 1) {
+                progress.accept("The image of " + name + " exposes several ports. It gets requests on " + ports.main()
+                        + ", unless you set the key port.");
+            }
+            spec = spec.withPorts(ports);
+        }
+        return process.with(spec).with(process.origin().withImage(image.reference()));
+    }
+
+    /** An image declares a volume where its program keeps data, which the next release would otherwise delete. */
+    private static void requireVolumesOf(Image image, String service, ProcessSpec spec) {
+        for (String path : image.volumes()) {
+            Refusal.unless(
+                    spec.storage().mentions(path),
+                    REFUSED,
+                    "The image of " + service + " has a volume at " + path
+                            + ". Keep its files with `volumes: {data: {path: " + path
+                            + ", size: 10GiB}}`, or let each instance lose them with `temporary: [" + path + "]`.");
+        }
     }
 
     /** Waits until no rollout is in progress, or until a later one than this release's is. */
@@ -340,5 +378,15 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         parts.targets().forget(application);
         parts.runtime().quotas().delete(application);
         state.delete(application);
+    }
+
+    @Override
+    public boolean hasVolumes(String application) {
+        return !parts.volumes().of(application).isEmpty();
+    }
+
+    @Override
+    public void deleteVolumes(String application) {
+        parts.volumes().deleteAll(application);
     }
 }

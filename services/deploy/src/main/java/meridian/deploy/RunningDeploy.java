@@ -24,9 +24,11 @@ import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
+import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Telemetry;
 import meridian.deploy.build.BuildCache;
@@ -42,6 +44,7 @@ import meridian.run.Origin;
 import meridian.run.ProcessRuntime;
 import meridian.run.ReleaseInputs;
 import meridian.run.ReleaseProcess;
+import meridian.run.Volumes;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
@@ -85,7 +88,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         this.state = parts.state();
         this.runtime = parts.runtime();
         this.releases = new ReleaseResource(parts);
-        this.cache = new BuildCache(node, parts.builds(), runtime.onThisNode().hasOwnUser());
+        this.cache = new BuildCache(node, parts.builds(), runtime.onThisNode());
         this.runner = new Runner(node, state, parts.commands(), runtime, () -> runs.thenAccept(Job::trigger));
         node.services().offer(ReleaseInputs.class, this);
         new DeployOperations(parts, releases).register();
@@ -238,9 +241,37 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     @Override
+    public Path buildsFolder() {
+        return cache.folder();
+    }
+
+    @Override
+    public Duration volumeLease() {
+        // A service with data should outlast an outage of the cluster that ends a run.
+        return config.runLease().multipliedBy(4);
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(parts.volumes());
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        return parts.volumes().impacts();
+    }
+
+    @Override
+    public void requireRemovable(NodeId member) {
+        runtime.volumes().requireRemovable(member);
+    }
+
+    @Override
     public Collection<ResourceId> storedResources() {
         return Stream.of(
                         withFiles.stream(),
+                        runtime.volumes().copiesHere().stream()
+                                .map(copy -> copy.name().application()),
                         applicationsWithProcesses(),
                         node.residencies().table().restricted(ResourceType.APPLICATION).stream()
                                 .filter(parts.secrets()::areOnAllNodes))
@@ -331,13 +362,36 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         for (Problem problem : problems) {
             status = status.with(problem.with("meridian app list", "Shows each application's state."));
         }
+        List<Path> setAside = runtime.volumes().copiesHere().stream()
+                .filter(Volumes.Copy::isSetAside)
+                .map(Volumes.Copy::folder)
+                .toList();
+        if (!setAside.isEmpty()) {
+            // The status needs no login, so it names no application.
+            status = status.with(Problem.warning(
+                    node.cluster().self().node() + " has set aside " + Formats.count(setAside.size(), "volume"),
+                    "A restore has taken their place. They are in "
+                            + setAside.getFirst().getParent()
+                            + ". Take what you need, and delete them with `meridian app volume prune`."));
+        }
+        Optional<String> gap = runtime.onThisNode().isolationGap();
+        if (gap.isPresent() && now.applications > 0) {
+            status = status.with(Problem.advice(
+                    "Applications are not isolated from each other: " + gap.get(),
+                    "They share the machine's network and process table, so one can pass another's login. Images do not run."
+                            + " Remove the cause, and restart the node."));
+        }
         return Optional.of(status.withDetails(now));
     }
 
     @Override
     public List<String> pendingHandover(NodeId member) {
         int left = member.equals(node.cluster().self().node()) ? runner.running() : 0;
-        return left == 0 ? List.of() : List.of(Formats.count(left, "run") + " of applications to finish");
+        List<String> tasks = new ArrayList<>(runtime.volumes().pendingHandover(member));
+        if (left > 0) {
+            tasks.add(Formats.count(left, "run") + " of applications to finish");
+        }
+        return tasks;
     }
 
     @Override

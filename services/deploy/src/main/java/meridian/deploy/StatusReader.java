@@ -167,8 +167,14 @@ public final class StatusReader {
                 state.release(application, deployment.current()).programs().jobs().entrySet().stream()
                         .map(each -> job(application, each.getKey(), each.getValue()))
                         .toList();
-        BiFunction<DeployApi.State, String, DeployApi.Status> status = (found, reason) ->
-                new DeployApi.Status(application, found, reason, deployment.current(), services, jobs);
+        BiFunction<DeployApi.State, String, DeployApi.Status> status = (found, reason) -> new DeployApi.Status(
+                application,
+                found,
+                reason,
+                deployment.current(),
+                services,
+                jobs,
+                parts.volumes().statuses(application));
         if (!state.isStarted(application) && !(services.isEmpty() && jobs.isEmpty())) {
             return status.apply(
                     DeployApi.State.STOPPED,

@@ -1,5 +1,7 @@
 package meridian.deploy;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +29,9 @@ import meridian.testkit.Await;
 final class AppCluster implements AutoCloseable {
     /** The keys of a service that runs {@code server.js}. */
     static final String SERVER = "build: web, command: [node, server.js], health: /health, watch: 0s";
+
+    /** The keys of a service that runs {@code peer.js}. */
+    static final String PEER = "build: peer, command: [node, peer.js], watch: 0s";
 
     final TestCluster cluster;
     final ClusterCommands commands;
@@ -58,6 +63,20 @@ final class AppCluster implements AutoCloseable {
         rootToken = commands.done("token create --user root").strip();
     }
 
+    /** Skips a test on a machine without the runner's programs, unless this is CI. */
+    static void requireIsolation() {
+        assumeTrue(
+                System.getenv("CI") != null
+                        || Stream.of("/usr/bin/slirp4netns", "/usr/bin/bwrap", "/usr/sbin/nft")
+                                .allMatch(program -> Machine.disk().exists(Path.of(program))),
+                "it needs slirp4netns, bubblewrap and nftables");
+    }
+
+    /** Returns a command line with the login of root, if that is needed. */
+    String asRoot(String line) {
+        return rootToken.equals("none") ? line : line + " --user root";
+    }
+
     static String keyIn(Path folder) {
         Machine.disk()
                 .replace(
@@ -72,14 +91,17 @@ final class AppCluster implements AutoCloseable {
         return file;
     }
 
-    /** Writes the build {@code web}. */
+    /** Writes the builds {@code web} and {@code peer}. */
     void version(String version) {
-        try (InputStream script = AppCluster.class.getResourceAsStream("server.js")) {
-            write("web/server.js", Bytes.wrap(script.readAllBytes()).toUtf8());
-            write("web/version", version);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (String name : List.of("web/server.js", "peer/peer.js")) {
+            try (InputStream script = AppCluster.class.getResourceAsStream(name.substring(name.indexOf('/') + 1))) {
+                write(name, Bytes.wrap(script.readAllBytes()).toUtf8());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
+        write("web/version", version);
+        write("peer/version", version);
     }
 
     /** Returns the path of a file whose sections begin in line 2. */
@@ -93,12 +115,12 @@ final class AppCluster implements AutoCloseable {
 
     String deploy(String version, String... sections) {
         version(version);
-        return commands.done("apply " + file(sections));
+        return commands.done(asRoot("apply " + file(sections)));
     }
 
     String failToDeploy(String version, String... sections) {
         version(version);
-        return commands.fails("apply " + file(sections));
+        return commands.fails(asRoot("apply " + file(sections)));
     }
 
     int gatewayPort() {
@@ -123,7 +145,8 @@ final class AppCluster implements AutoCloseable {
     }
 
     private <T> T read(String command, Class<T> type) {
-        return Json.decode(Bytes.utf8(commands.done(command + " -o json")).array(), type);
+        return Json.decode(
+                Bytes.utf8(commands.done(asRoot(command + " -o json"))).array(), type);
     }
 
     /** Returns the instances of a service that are ready. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import meridian.base.Bytes;
 import meridian.testkit.Await;
@@ -16,10 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs an image of BusyBox with Podman. */
 @Tag("conformance")
 class ContainerTest {
-    /** Some kernels allow root neither Podman's default limits nor systemd's cgroups. */
-    private static final String OPTIONS =
-            "container-options: [--ulimit=nofile=4096:4096, --ulimit=nproc=4096:4096, --cgroup-manager=cgroupfs]";
-
     private static String shell(String script) throws IOException {
         Process process =
                 new ProcessBuilder("sh", "-c", script).redirectErrorStream(true).start();
@@ -49,7 +44,7 @@ class ContainerTest {
         createImage(image, "theirs");
         String digest = shell("podman image inspect --format {{.Digest}} localhost/meridian-test:1");
 
-        try (AppCluster app = new AppCluster(OPTIONS, "", "eu")) {
+        try (AppCluster app = new AppCluster("", "", "eu")) {
             assertThat(app.failToDeploy("", "jobs: {probe: {image: 'localhost/mine@" + digest + "'}}"))
                     .contains("localhost/mine has no image with this digest");
             assertThat(app.deploy("", "jobs: {probe: {image: 'localhost/meridian-test@" + digest + "'}}"))
@@ -58,10 +53,34 @@ class ContainerTest {
     }
 
     @Test
+    void an_image_keeps_its_port_and_its_volume_must_be_declared(@TempDir Path image) throws IOException {
+        createImage(image, "original");
+        assertThat(shell("""
+                cd %s && chown -R 1000 www && tar c . | podman import --change 'USER 1000' --change 'EXPOSE 22' --change 'EXPOSE 80' --change 'VOLUME /www' \\
+                  --change 'CMD ["sh", "-c", "printf + >>/www/index.html; exec busybox httpd -f -p 80 -h /www"]' - localhost/meridian-test:2
+                """.formatted(image))).contains("sha256:");
+        String service =
+                "services: {web: {image: 'localhost/meridian-test:2', memory: 64MiB, route: /, watch: 0s, stop-timeout: 1s, %s}}";
+
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            assertThat(app.failToDeploy("", service.formatted("")))
+                    .contains("has a volume at /www", "volumes: {data: {path: /www", "temporary: [/www]");
+
+            app.deploy("", service.formatted("temporary: [/www]"));
+            app.commands.done("app restart shop");
+            assertThat(app.get("/")).isEqualTo("original+");
+
+            app.deploy("", service.formatted("volumes: {pages: {path: /www, size: 10MiB}}"));
+            app.commands.done("app restart shop");
+            assertThat(app.get("/")).isEqualTo("original++");
+        }
+    }
+
+    @Test
     void a_container_that_fills_its_file_system_is_killed(@TempDir Path image) throws IOException {
         createImage(image, "one");
 
-        try (AppCluster app = new AppCluster(OPTIONS, "", "eu")) {
+        try (AppCluster app = new AppCluster("", "", "eu")) {
             app.deploy(
                     "",
                     "quota: {temporary-files: 32MiB, memory: 1GiB}",
@@ -78,7 +97,7 @@ class ContainerTest {
             "services: {web: {image: 'localhost/meridian-test:1', secrets: [API_KEY], memory: 64MiB, route: /, watch: 0s, stop-timeout: 1s}}",
             "jobs: {probe: {image: 'localhost/meridian-test:1', memory: 32MiB, stop-timeout: 1s, env: {CONTAINERS_CONF: /absent}}}"
         };
-        try (AppCluster app = new AppCluster(OPTIONS, "deploy: {" + AppCluster.keyIn(keys) + "}", "eu")) {
+        try (AppCluster app = new AppCluster("", "deploy: {" + AppCluster.keyIn(keys) + "}", "eu")) {
             app.commands.pipe("secret-marker", "secret", "set", "API_KEY", "--app", "shop");
             createImage(image, "one");
             app.deploy("", sections);
@@ -98,14 +117,14 @@ class ContainerTest {
                     .isEqualTo(137);
             assertThat(app.commands.fails("app run shop probe --stop-after 2s -- busybox sleep 600"))
                     .contains("timed-out");
-            assertThat(shell("podman ps --format {{.Names}}")).doesNotContain("probe");
+            Await.until("the run has ended", () -> !hasProcess("busybox sleep 600"));
+            assertThat(hasProcess("busybox httpd")).isTrue();
         }
-        Await.until("the containers are removed", () -> {
-            try {
-                return !shell("podman ps --all --format {{.Names}}").contains("meridian-shop");
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        Await.until("the containers have ended", () -> !hasProcess("busybox httpd"));
+    }
+
+    private static boolean hasProcess(String command) {
+        return ProcessHandle.allProcesses()
+                .anyMatch(each -> each.info().commandLine().orElse("").contains(command));
     }
 }

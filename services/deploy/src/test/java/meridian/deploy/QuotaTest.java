@@ -2,10 +2,12 @@ package meridian.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.terminal.ClusterCommands;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +40,14 @@ class QuotaTest {
         return commands.fails(List.of("app", "run", "shop", "job", "--", script));
     }
 
+    /** The folder that a process has as $TMPDIR is within one of these. */
+    private static List<Path> temporaryFilesOfChildren() {
+        return Stream.of(new File(System.getProperty("java.io.tmpdir"))
+                        .listFiles((_, name) -> name.startsWith("meridian-child-")))
+                .flatMap(folder -> Machine.disk().walk(folder.toPath()).stream())
+                .toList();
+    }
+
     private void start(String script) {
         commands.pipe("", "app", "run", "shop", "job", "--no-wait", "--", script);
     }
@@ -46,13 +56,11 @@ class QuotaTest {
     void a_process_is_killed_when_its_temporary_files_exceed_the_quota_and_they_are_deleted() {
         app.deploy("one", "quota: {temporary-files: 32MiB}", JOB);
 
-        String output =
-                fails("cd $TMPDIR; pwd; " + WRITE_20_MIB + "a; exec 5<a; rm a; " + WRITE_20_MIB + "b; sleep 600");
+        String output = fails("cd $TMPDIR; touch quota-marker; " + WRITE_20_MIB + "a; exec 5<a; rm a; " + WRITE_20_MIB
+                + "b; sleep 600");
 
         assertThat(output).contains("its application's files exceeded quota.temporary-files (32 MiB)");
-        assertThat(Path.of(output.lines().findFirst().orElseThrow()))
-                .isAbsolute()
-                .doesNotExist();
+        assertThat(temporaryFilesOfChildren()).noneMatch(file -> file.endsWith("quota-marker"));
         assertThat(fails("head -c 40M /dev/zero >$TMPDIR/a")).containsAnyOf("File size limit", "quota.temporary-files");
     }
 

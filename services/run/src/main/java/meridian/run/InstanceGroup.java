@@ -33,7 +33,8 @@ public interface InstanceGroup {
         public enum Type {
             CRASH_LOOP,
             UPDATING,
-            NO_ROOM
+            NO_ROOM,
+            NO_VOLUME
         }
     }
 }

@@ -52,10 +52,15 @@ public interface ProcessRuntime {
     /** Refuses a command that would contain a secret of the process, or a credential of its account. */
     void requireNoCredentials(ProcessTemplate template);
 
-    /** Returns a reference that always names the image which the tag names now. */
-    String pinImage(String image);
+    /** Returns the image which the tag names now. */
+    Image pinImage(String image);
+
+    /** Returns why the processes of applications have no network and no process table of their own, for each node on which that is so. */
+    Map<NodeId, String> isolationGaps();
 
     Logs logs();
+
+    Volumes volumes();
 
     Quotas quotas();
 
@@ -84,6 +89,12 @@ public interface ProcessRuntime {
      * @param isEnabled whether processes may run there
      * @param hasOwnUser whether they have another operating system user than the node
      * @param processes of the instances and the runs
+     * @param isolationGap see {@link #isolationGaps}
      */
-    record OnNode(boolean isEnabled, boolean hasOwnUser, int instances, List<ProcessTemplate> processes) {}
+    record OnNode(
+            boolean isEnabled,
+            boolean hasOwnUser,
+            int instances,
+            List<ProcessTemplate> processes,
+            Optional<String> isolationGap) {}
 }

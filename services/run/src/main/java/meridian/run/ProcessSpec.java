@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.api.Declaration;
+import meridian.component.ServiceRoutes.PublishedPort;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
@@ -24,11 +28,15 @@ public record ProcessSpec(
         Health health,
         Limits limits,
         Timeouts timeouts,
-        UpdateOrder updateOrder) {
+        UpdateOrder updateOrder,
+        Ports ports,
+        Storage storage) {
     /** The value of {@link Limits#memoryBytes} for a process without a limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     public static final Kind<String> PATH = Kinds.matching("/.*", "an absolute path", "/");
+
+    private static final Kind<Integer> PORT = Kinds.number("a port", 1, 65_535);
 
     private static final Kind<Double> CPUS = Kind.of("a number from 0.01, such as 1.5", "1.5", text -> {
         double cores = Double.parseDouble(text);
@@ -50,15 +58,73 @@ public record ProcessSpec(
         START_FIRST,
         STOP_FIRST;
 
-        private static UpdateOrder read(Fields fields, Role role) {
+        private static UpdateOrder read(Fields fields, Role role, Storage storage) {
             if (role != Role.SERVICE) {
                 return START_FIRST;
             }
-            return fields.value(
+            boolean hasVolumes = !storage.volumes.isEmpty();
+            UpdateOrder order = fields.optional(
+                            "update-order",
+                            Kind.oneOf(UpdateOrder.class),
+                            "With stop-first the old instances end before new ones start, and the gateway holds requests meanwhile."
+                                    + " Default: stop-first with volumes, otherwise start-first.")
+                    .orElse(hasVolumes ? STOP_FIRST : START_FIRST);
+            fields.check(
+                    !hasVolumes || order == STOP_FIRST,
                     "update-order",
-                    Kind.oneOf(UpdateOrder.class),
-                    "start-first",
-                    "With stop-first the old instances end before new ones start, and the gateway holds requests meanwhile.");
+                    "a service with a volume must stop first, since only one instance can have that");
+            return order;
+        }
+    }
+
+    /**
+     * @param volumes by their names, which are unique in an application
+     * @param temporary the paths of an image's volumes whose content need not be kept
+     */
+    public record Storage(Map<String, Mount> volumes, List<String> temporary) {
+        public static final Storage NONE = new Storage(Map.of(), List.of());
+
+        private static final int VOLUMES_MAX = 8;
+
+        private static final Kind<String> FOLDER =
+                Kinds.matching("(/\\.?[\\w-][\\w.-]{0,99}){1,20}", "an absolute path such as /var/lib/data", "/data");
+
+        public record Mount(String path, long bytesMax) {
+            private static Mount read(Fields fields) {
+                return new Mount(
+                        fields.required("path", FOLDER, "Where the instance has it."),
+                        fields.required("size", Kinds.BYTES, "The instance is stopped when its files exceed this."));
+            }
+        }
+
+        private static Storage read(Fields fields) {
+            Map<String, Mount> volumes =
+                    fields.named("volumes", Mount::read, "Folders whose files outlast its instances, by name.");
+            fields.check(volumes.size() <= VOLUMES_MAX, "volumes", "at most " + VOLUMES_MAX + " volumes are allowed");
+            volumes.forEach((name, mount) -> {
+                fields.check(
+                        name.matches(VolumeName.SYNTAX),
+                        "volumes",
+                        "volumes: " + name + " is not a name of up to 40 lower-case letters, digits and dashes");
+                long containing = volumes.values().stream()
+                        .filter(other -> contains(other.path, mount.path))
+                        .count();
+                fields.check(containing == 1, "volumes", "volumes: the path of " + name + " is within another volume");
+            });
+            return new Storage(
+                    volumes,
+                    fields.values(
+                            "temporary", FOLDER, "The volumes of its image whose files may be lost with an instance."));
+        }
+
+        private static boolean contains(String outer, String inner) {
+            return (inner + "/").startsWith(outer + "/");
+        }
+
+        /** Returns whether the file says what becomes of the files at this path. */
+        public boolean mentions(String path) {
+            return Stream.concat(volumes.values().stream().map(Mount::path), temporary.stream())
+                    .anyMatch(outer -> contains(outer, path));
         }
     }
 
@@ -100,6 +166,86 @@ public record ProcessSpec(
         }
     }
 
+    /**
+     * @param main 0 if the node chooses it
+     * @param exposed further TCP ports, for the other processes of its application
+     * @param ofNode those of its node's machine to which it may connect
+     */
+    public record Ports(int main, List<Integer> exposed, List<PublishedPort> published, List<Integer> ofNode) {
+        public static final Ports NONE = new Ports(0, List.of(), List.of(), List.of());
+
+        /** Each takes a port on its node, and one on each node of its peers. */
+        private static final int PER_KEY_MAX = 16;
+
+        /** Of the ports that an image exposes, these are the most likely to serve HTTP. */
+        private static final List<Integer> USUAL = List.of(80, 8080, 3000, 8000);
+
+        private static final Pattern MAPPING = Pattern.compile("(\\d{1,5})(?::(\\d{1,5}))?(?:/(tcp|udp))?");
+
+        private static final Kind<PublishedPort> PUBLISHED =
+                Kind.of("a port such as 2222, 2222:22 or 53/udp", "2222:22", text -> {
+                    Matcher parts = MAPPING.matcher(text);
+                    Declaration.require(parts.matches(), "is not a port");
+                    int outer = PORT.parser().apply(parts.group(1));
+                    int inner = parts.group(2) == null ? outer : PORT.parser().apply(parts.group(2));
+                    return new PublishedPort(outer, inner, "udp".equals(parts.group(3)));
+                });
+
+        private static Ports read(Fields fields, Role role) {
+            if (role == Role.TARGET) {
+                return NONE;
+            }
+            List<Integer> ofNode = fields.values(
+                    "node-ports",
+                    PORT,
+                    "Ports of its node's machine to which it may connect, besides those for clients.");
+            Ports ports = new Ports(0, List.of(), List.of(), ofNode);
+            if (role == Role.SERVICE) {
+                ports = new Ports(
+                        fields.optional(
+                                        "port",
+                                        PORT,
+                                        "The port on which it listens. Default: its image's, or any in $PORT.")
+                                .orElse(0),
+                        fields.values(
+                                "expose",
+                                PORT,
+                                "Further TCP ports, for the other services and jobs of its application."),
+                        fields.values("publish", PUBLISHED, "Ports of the gateways that lead to it, as OUTER:INNER."),
+                        ofNode);
+            }
+            Map.of("expose", ports.exposed, "publish", ports.published, "node-ports", ofNode)
+                    .forEach((key, list) -> fields.check(
+                            list.size() <= PER_KEY_MAX, key, key + " has more than " + PER_KEY_MAX + " ports"));
+            return ports;
+        }
+
+        /** Returns whether others can connect to a port that it declares. */
+        public boolean hasIncoming() {
+            return main > 0 || !exposed.isEmpty() || !published.isEmpty();
+        }
+
+        /** Fills in what the file leaves open from the ports that an image exposes. */
+        public Ports orThoseOf(Image image) {
+            if (image.ports().isEmpty()) {
+                return this;
+            }
+            int chosen = main > 0
+                    ? main
+                    : USUAL.stream()
+                            .filter(image.ports()::contains)
+                            .findFirst()
+                            .orElse(image.ports().getFirst());
+            List<Integer> others = exposed.isEmpty()
+                    ? image.ports().stream()
+                            .filter(each -> each != chosen)
+                            .limit(PER_KEY_MAX)
+                            .toList()
+                    : exposed;
+            return new Ports(chosen, others, published, ofNode);
+        }
+    }
+
     public record Limits(long memoryBytes, Allowance sandbox) {
         private static Limits read(Fields fields, Role role, long defaultMemoryBytes) {
             long memoryBytes = fields.optional(
@@ -132,8 +278,7 @@ public record ProcessSpec(
             return new Allowance(
                     fields.values("read", PATH, "Files and folders that it may read."),
                     fields.values("write", PATH, "Files and folders that it may change."),
-                    fields.values(
-                            "ports", Kinds.number("a port", 1, 65_535), "Further TCP ports on which it may listen."),
+                    fields.values("ports", PORT, "Further TCP ports on which it may listen."),
                     fields.optional("cpus", CPUS, "The cores that it may use, where the node has cgroups.")
                             .orElse(0.0),
                     fields.value(
@@ -175,6 +320,7 @@ public record ProcessSpec(
     }
 
     public static ProcessSpec read(Fields fields, Role role, long defaultMemoryBytes) {
+        Storage storage = role == Role.SERVICE ? Storage.read(fields) : Storage.NONE;
         return new ProcessSpec(
                 fields.values(
                         "command",
@@ -187,16 +333,31 @@ public record ProcessSpec(
                 Health.read(fields, role),
                 Limits.read(fields, role, defaultMemoryBytes),
                 Timeouts.read(fields, role),
-                UpdateOrder.read(fields, role));
+                UpdateOrder.read(fields, role, storage),
+                Ports.read(fields, role),
+                storage);
     }
 
     public ProcessSpec withCommand(List<String> other) {
-        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder);
+        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage);
+    }
+
+    /** Returns it for a run, such as a service's release command. That has no port and no volumes. */
+    public ProcessSpec forRun() {
+        return new ProcessSpec(
+                command, env, new Health("none", health.interval), limits, timeouts, updateOrder, ports, Storage.NONE);
+    }
+
+    public ProcessSpec withPorts(Ports other) {
+        return new ProcessSpec(command, env, health, limits, timeouts, updateOrder, other, storage);
     }
 
     /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
     public boolean needsFinishedUpgrade() {
-        return !health.interval.equals(Health.INTERVAL) || stopsFirst();
+        return !health.interval.equals(Health.INTERVAL)
+                || stopsFirst()
+                || !ports.equals(Ports.NONE)
+                || !storage.equals(Storage.NONE);
     }
 
     public boolean stopsFirst() {
@@ -214,6 +375,8 @@ public record ProcessSpec(
      * @param directory only that of a {@link PlainProcess} is used
      * @param healthIntervalMillis null for the default
      * @param stopsFirst null for false
+     * @param ports null for none
+     * @param storage null for none
      * @param sandbox null for the defaults
      * @param origin null for a {@link PlainProcess}
      */
@@ -230,6 +393,8 @@ public record ProcessSpec(
             long drainTimeoutMillis,
             long stopTimeoutMillis,
             @Nullable Boolean stopsFirst,
+            @Nullable Ports ports,
+            @Nullable Storage storage,
             @Nullable Allowance sandbox,
             @Nullable Origin origin) {
         static Stored of(ProcessTemplate template) {
@@ -247,6 +412,8 @@ public record ProcessSpec(
                     spec.timeouts.drain.toMillis(),
                     spec.timeouts.stop.toMillis(),
                     spec.stopsFirst() ? Boolean.TRUE : null,
+                    spec.ports.equals(Ports.NONE) ? null : spec.ports,
+                    spec.storage.equals(Storage.NONE) ? null : spec.storage,
                     spec.limits.sandbox,
                     template instanceof ReleaseProcess process ? process.origin() : null);
         }
@@ -263,7 +430,9 @@ public record ProcessSpec(
                             Duration.ofMillis(startTimeoutMillis),
                             Duration.ofMillis(drainTimeoutMillis),
                             Duration.ofMillis(stopTimeoutMillis)),
-                    Boolean.TRUE.equals(stopsFirst) ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST);
+                    Boolean.TRUE.equals(stopsFirst) ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST,
+                    Objects.requireNonNullElse(ports, Ports.NONE),
+                    Objects.requireNonNullElse(storage, Storage.NONE));
             return origin == null
                     ? new PlainProcess(spec, service, account, directory)
                     : new ReleaseProcess(spec, service, Objects.requireNonNull(account), origin);

@@ -1,12 +1,19 @@
 package meridian.run;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /** Gives the processes of applications their builds and secrets. Methods may block. */
 public interface ReleaseInputs {
     /** Returns the folder of a build on this node, which is fetched if necessary. Without a build, it is the configured folder. */
     Path folder(Origin origin) throws InterruptedException;
+
+    /** Returns the folder that has those of all builds. */
+    Path buildsFolder();
+
+    /** Returns how long an instance keeps a volume while its node cannot confirm that it still has that. */
+    Duration volumeLease();
 
     /** Returns the values of its secrets, by name. */
     Map<String, String> secrets(Origin origin);

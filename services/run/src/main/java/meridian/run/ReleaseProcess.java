@@ -1,7 +1,9 @@
 package meridian.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The process of an application's service or job, which gets its files and its secrets from a release. */
@@ -14,6 +16,19 @@ public record ReleaseProcess(ProcessSpec spec, String service, String account, O
 
     public ReleaseProcess with(Origin other) {
         return new ReleaseProcess(spec, service, account, other);
+    }
+
+    public ReleaseProcess with(ProcessSpec other) {
+        return new ReleaseProcess(other, service, account, origin);
+    }
+
+    /** Returns its volumes. */
+    public Map<VolumeName, ProcessSpec.Storage.Mount> volumes() {
+        Map<VolumeName, ProcessSpec.Storage.Mount> volumes = new LinkedHashMap<>();
+        spec.storage()
+                .volumes()
+                .forEach((name, mount) -> volumes.put(new VolumeName(origin.application(), name), mount));
+        return volumes;
     }
 
     public ReleaseProcess withCommand(List<String> command) {

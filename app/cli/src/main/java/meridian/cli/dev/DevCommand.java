@@ -35,6 +35,7 @@ import meridian.node.FolderLock;
 import meridian.node.NodeConfig;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.sandbox.Sandboxes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -171,7 +172,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
             return run(plan(folder, reservations));
         } finally {
             if (data == null) {
-                disk.delete(folder);
+                Sandboxes.delete(folder);
             }
             cleaned.countDown();
         }

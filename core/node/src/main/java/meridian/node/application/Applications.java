@@ -240,6 +240,17 @@ public final class Applications implements AutoCloseable {
                                             _ -> delete(request, handler, resource)));
                 }
             }
+            Optional<Releases<?>> releases = node.api().releases();
+            if (releases.isPresent() && releases.get().hasVolumes(name)) {
+                String volumes = "the volumes of \"" + name + "\"";
+                steps.add(
+                        options.keepData()
+                                ? Step.note("Kept " + volumes + ".")
+                                : Step.of(
+                                        ApplicationApi.Verb.DELETE,
+                                        volumes,
+                                        _ -> releases.get().deleteVolumes(name)));
+            }
             steps.add(Step.of(
                     ApplicationApi.Verb.DELETE,
                     "the users and roles of \"" + name + "\"",

@@ -1,13 +1,15 @@
 package meridian.server.sandbox;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import meridian.server.Supervisor;
 
 /**
  * A running child process. A thread measures it with its descendants, and kills all of them when they exceed a limit of their sandbox, or
@@ -25,6 +27,7 @@ public final class Child {
     private static final int GRACE_POLLS = 12;
 
     private static final int KILL_ROUNDS_MAX = 100;
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(30);
     private static final long LAUNCHER_BYTES = 128 << 20;
     private static final int LAUNCHER_TASKS = 32;
     private static final int SIGKILL = 9;
@@ -61,6 +64,9 @@ public final class Child {
                     ? outOfMemory()
                     : cgroup.get().hasRunOutOfTasks() ? outOfTasks() : Optional.empty();
         }
+        if (violation.isEmpty() && process instanceof DelegatedProcess delegated && delegated.hasRunOutOfMemory()) {
+            violation = outOfMemory();
+        }
         return violation;
     }
 
@@ -79,18 +85,16 @@ public final class Child {
         var _ = process.onExit().thenRun(() -> LockSupport.unpark(watcher));
         try {
             for (int ended = 0; ended < GRACE_POLLS && violation().isEmpty(); ended += process.isAlive() ? 0 : 1) {
-                boolean kernelEnforcesAll = cgroup.isPresent() && sandbox.diskLimit.isEmpty();
+                boolean kernelEnforcesAll = cgroup.isPresent() && sandbox.diskLimits.isEmpty();
                 Duration interval = kernelEnforcesAll && process.isAlive() ? CGROUP_POLL_INTERVAL : POLL_INTERVAL;
                 LockSupport.parkNanos(interval.toNanos());
                 List<ProcessTable.Entry> members = members(process.isAlive() ? POLL_INTERVAL : Duration.ZERO);
                 if (members.isEmpty() && !process.isAlive()) {
                     break;
                 }
-                if (sandbox.isConfined) {
-                    measure(members);
-                    sandbox.sharedMemory.ifPresent(limit -> measureShare(members, limit));
-                }
-                sandbox.diskLimit.ifPresent(limit -> measureFiles(members, limit));
+                measure(members);
+                sandbox.sharedMemory.ifPresent(limit -> measureShare(members, limit));
+                sandbox.diskLimits.forEach(limit -> measureFiles(members, limit));
                 sandbox.copies.forEach(node::refresh);
             }
         } finally {
@@ -98,7 +102,7 @@ public final class Child {
             cgroup.ifPresent(Cgroups.Group::remove);
             sandbox.discard();
             sandbox.sharedMemory.ifPresent(limit -> limit.remove(this));
-            sandbox.diskLimit.ifPresent(DiskLimit::end);
+            sandbox.diskLimits.forEach(DiskLimit::end);
         }
     }
 
@@ -108,15 +112,29 @@ public final class Child {
 
     /** @param ageMax processes that have started within this time may be missing */
     private List<ProcessTable.Entry> members(Duration ageMax) {
-        return Stream.concat(
-                        cgroup
-                                .map(Cgroups.Group::members)
-                                .orElseGet(() -> node.processes.marked(sandbox.mark, ageMax))
-                                .stream(),
-                        Stream.of(process.pid()).filter(_ -> process.isAlive()))
-                .distinct()
-                .flatMap(pid -> ProcessTable.Entry.of(pid).stream())
-                .toList();
+        Set<Long> pids = new HashSet<>();
+        if (cgroup.isPresent()) {
+            pids.addAll(cgroup.get().members());
+        } else if (process instanceof DelegatedProcess) {
+            pids.addAll(node.processes.below(process.pid(), ageMax));
+        } else {
+            pids.addAll(node.processes.marked(sandbox.mark, ageMax));
+        }
+        if (process.isAlive() && !(process instanceof DelegatedProcess)) {
+            pids.add(process.pid());
+        }
+        return pids.stream().flatMap(pid -> ProcessTable.Entry.of(pid).stream()).toList();
+    }
+
+    /** Returns the addresses on which a socket of the child's network listens for TCP. */
+    public List<InetSocketAddress> listeners() {
+        List<ProcessTable.Entry> members = members(POLL_INTERVAL);
+        // A cgroup also has the helpers that start the child, some of which are outside of its network.
+        return members.stream()
+                .filter(ProcessTable.Entry::isNested)
+                .findFirst()
+                .map(ProcessTable.Entry::listeners)
+                .orElse(List.of());
     }
 
     private synchronized void measure(List<ProcessTable.Entry> members) {
@@ -176,6 +194,11 @@ public final class Child {
         var _ = violation();
         killed = true;
         cgroup.ifPresent(Cgroups.Group::freezeSize);
+        if (process instanceof DelegatedProcess delegated) {
+            delegated.kill();
+            Supervisor.awaitExit(delegated, KILL_TIMEOUT);
+            return;
+        }
         List<ProcessTable.Entry> members = members();
         // This is all that works without /proc.
         List<ProcessHandle> descendants =

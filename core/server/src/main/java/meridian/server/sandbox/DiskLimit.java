@@ -37,6 +37,7 @@ public final class DiskLimit {
 
     private static final Duration FOLDER_INTERVAL = Duration.ofSeconds(5);
     private static final Duration CONTAINER_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration VOLUME_INTERVAL = Duration.ofMinutes(10);
 
     private final SharedLimit limit;
     private final DiskReserve reserve;
@@ -95,9 +96,21 @@ public final class DiskLimit {
         }
     }
 
+    /** @param size returns the bytes in a folder that only the program which has started the child can read */
+    public static DiskLimit ofDelegatedFolder(
+            SharedLimit limit, DiskReserve reserve, LongSupplier size, boolean coversAllWrites) {
+        return new DiskLimit(
+                limit, reserve, _ -> size.getAsLong(), FOLDER_INTERVAL, () -> size.getAsLong() > 0, coversAllWrites);
+    }
+
     /** @param size returns the bytes that the container has written to its own file system */
     public static DiskLimit ofContainer(SharedLimit limit, DiskReserve reserve, LongSupplier size) {
         return new DiskLimit(limit, reserve, _ -> size.getAsLong(), CONTAINER_INTERVAL, () -> true, false);
+    }
+
+    /** @param size returns the bytes in the volume, which may take long */
+    public static DiskLimit ofVolume(SharedLimit limit, DiskReserve reserve, LongSupplier size) {
+        return new DiskLimit(limit, reserve, _ -> size.getAsLong(), VOLUME_INTERVAL, () -> true, false);
     }
 
     /** Returns the limit for the kernel. */
@@ -114,8 +127,9 @@ public final class DiskLimit {
             // The child has removed its folder, and so can write no file.
             return Optional.empty();
         }
+        // Only a volume has files from the start.
         Duration age = Machine.ticker().since(measuredNanos);
-        boolean isDue = age.compareTo(interval) >= 0;
+        boolean isDue = age.compareTo(interval) >= 0 || (measuringTime.isZero() && interval.equals(VOLUME_INTERVAL));
         // Any writer takes free space, and a busy database must not keep the node measuring.
         boolean isAffordable = age.compareTo(measuringTime.multipliedBy(PAUSES_PER_MEASUREMENT)) >= 0;
         long step = Math.min(

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.base.Disk;
+import meridian.server.sandbox.Confinement.Mount;
 
 /**
  * Turns the paths of a sandbox into Landlock's rules. A rule covers everything below its path, and there are none that deny. So a folder
@@ -90,6 +93,40 @@ record PathRules(Set<Path> hidden, Disk disk) {
                     .filter(entry -> !hidden.contains(entry) && !Files.isSymbolicLink(entry))
                     .forEach(entry -> add(entry, rights, rules));
         }
+    }
+
+    /** Returns the mounts that give a child these paths, and nothing that is hidden. Unlike a rule, a mount can cover a part of another. */
+    List<Mount> mounts(Map<Path, Long> declared) {
+        List<Mount> mounts = new ArrayList<>();
+        List<Path> visible = new ArrayList<>(
+                Stream.concat(SYSTEM.stream(), Stream.of("/etc")).map(Path::of).toList());
+        List<Path> outerFirst = declared.keySet().stream()
+                .filter(Files::exists)
+                .sorted(Comparator.comparingInt(Path::getNameCount))
+                .toList();
+        for (Path path : outerFirst) {
+            Path real = disk.withoutLinks(path);
+            boolean writes = declared.getOrDefault(path, Landlock.READ) != Landlock.READ;
+            if (writes || isHidden(real) || visible.stream().noneMatch(real::startsWith)) {
+                mounts.add(new Mount(writes ? Mount.Type.WRITE : Mount.Type.READ, real, real));
+                visible.add(real);
+            }
+        }
+        for (Path path : hidden) {
+            if (visible.stream().anyMatch(outer -> path.startsWith(outer) && !path.equals(outer))) {
+                mounts.add(new Mount(Mount.Type.HIDE, path, path));
+            }
+        }
+        for (Path path : outerFirst) {
+            if (visible.stream().noneMatch(path::startsWith)
+                    && visible.stream().noneMatch(each -> each.startsWith(path))) {
+                mounts.add(new Mount(Mount.Type.LINK, path, disk.withoutLinks(path)));
+                visible.add(path);
+            }
+        }
+        mounts.sort(Comparator.comparingInt((Mount each) -> each.path().getNameCount())
+                .thenComparing(Mount::type));
+        return mounts;
     }
 
     /** Returns nothing for a file, or a folder that cannot be listed. */

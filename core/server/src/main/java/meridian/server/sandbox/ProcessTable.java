@@ -1,16 +1,23 @@
 package meridian.server.sandbox;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 
@@ -24,8 +31,37 @@ final class ProcessTable {
 
     private static final Duration CACHE_AGE_MAX = Duration.ofSeconds(2);
 
-    private Map<Long, String> marks = Map.of();
+    private static final String LISTENING = "0A";
+    private static final int OWN_DEPTH = depthOf(read(PROC.resolve("self/status")));
+
+    private Map<Long, Labels> labels = Map.of();
     private long scannedNanos;
+
+    /** @param root for a process that is at least two namespaces below the node, its nearest ancestor in the node's; otherwise 0 */
+    private record Labels(String mark, long root) {
+        static Labels of(long pid) {
+            String mark = limit(PROC.resolve(pid + "/limits"), "Max file locks");
+            String status = read(PROC.resolve(pid + "/status"));
+            if (depthOf(status) < OWN_DEPTH + 2) {
+                return new Labels(mark, 0);
+            }
+            long root = 0;
+            while (depthOf(status) > OWN_DEPTH) {
+                root = numberAfter(status, "PPid:");
+                status = read(PROC.resolve(root + "/status"));
+            }
+            // An ancestor has just ended, so the process is looked at again.
+            return new Labels(mark, status.isEmpty() ? -1 : root);
+        }
+    }
+
+    /** Returns the number of namespaces in which a process has an id. */
+    private static int depthOf(String status) {
+        return Stream.of(status.split("\n"))
+                .filter(line -> line.startsWith("NSpid:"))
+                .mapToInt(line -> line.split("\t").length - 1)
+                .sum();
+    }
 
     record Entry(long pid, long group, long session, int threads) {
         /** Returns nothing if the process has ended. */
@@ -43,25 +79,59 @@ final class ProcessTable {
         /** Returns its resident memory without mapped files and shared memory. The status of a first thread that has ended has none. */
         long anonymousBytes() {
             Path folder = PROC.resolve(Long.toString(pid));
-            long bytes = kibibytes(read(folder.resolve("status")), "RssAnon:") << 10;
+            long bytes = numberAfter(read(folder.resolve("status")), "RssAnon:") << 10;
             return bytes > 0 || threads < 2
                     ? bytes
                     : PathRules.entries(folder.resolve("task")).stream()
                             .limit(2)
-                            .mapToLong(task -> kibibytes(read(task.resolve("status")), "RssAnon:") << 10)
+                            .mapToLong(task -> numberAfter(read(task.resolve("status")), "RssAnon:") << 10)
                             .max()
                             .orElse(0);
         }
 
+        boolean isNested() {
+            return Labels.of(pid).root > 0;
+        }
+
+        /** Returns the listening TCP sockets of its network. */
+        List<InetSocketAddress> listeners() {
+            List<InetSocketAddress> found = new ArrayList<>();
+            for (String table : List.of("tcp", "tcp6")) {
+                try (BufferedReader lines = Files.newBufferedReader(PROC.resolve(pid + "/net/" + table))) {
+                    lines.readLine();
+                    // The listening sockets come first, and the others may be many.
+                    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                        String[] fields = line.strip().split("[: ]+", -1);
+                        if (!fields[5].equals(LISTENING)) {
+                            break;
+                        }
+                        found.add(new InetSocketAddress(addressOf(fields[1]), HexFormat.fromHexDigits(fields[2])));
+                    }
+                } catch (IOException _) {
+                    // The process has ended, or the kernel has no IPv6.
+                }
+            }
+            return found;
+        }
+
+        /** The kernel prints each 32 bits as a number, in the byte order of the machine. */
+        private static InetAddress addressOf(String hex) throws IOException {
+            ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
+            for (int i = 0; i < hex.length(); i += 2 * Integer.BYTES) {
+                bytes.putInt(HexFormat.fromHexDigits(hex, i, i + 2 * Integer.BYTES));
+            }
+            return InetAddress.getByAddress(bytes.array());
+        }
+
         /** Returns the process's anonymous memory, with only its share of inherited pages. It is slow to measure. */
         long proportionalBytes() {
-            long bytes = kibibytes(read(PROC.resolve(pid + "/smaps_rollup")), "Pss_Anon:") << 10;
+            long bytes = numberAfter(read(PROC.resolve(pid + "/smaps_rollup")), "Pss_Anon:") << 10;
             return bytes > 0 ? bytes : anonymousBytes();
         }
     }
 
     /** Returns the number in the line that begins with the label, or 0. */
-    static long kibibytes(String text, String label) {
+    static long numberAfter(String text, String label) {
         // The name of a process may contain a carriage return.
         return Stream.of(text.split("\n"))
                 .filter(line -> line.startsWith(label))
@@ -84,29 +154,39 @@ final class ProcessTable {
      *
      * @param ageMax an earlier scan is used again if it is younger than this
      */
-    synchronized List<Long> marked(long mark, Duration ageMax) {
-        if (marks.isEmpty() || Machine.ticker().since(scannedNanos).compareTo(ageMax) >= 0) {
+    List<Long> marked(long mark, Duration ageMax) {
+        String wanted = Long.toString(mark);
+        return find(each -> each.mark.equals(wanted), ageMax);
+    }
+
+    /** Returns the processes of a {@link DelegatedProcess}. They cannot leave their namespace, and its helpers are outside of that. */
+    List<Long> below(long root, Duration ageMax) {
+        return find(each -> each.root == root, ageMax);
+    }
+
+    private synchronized List<Long> find(Predicate<Labels> test, Duration ageMax) {
+        if (labels.isEmpty() || Machine.ticker().since(scannedNanos).compareTo(ageMax) >= 0) {
             scan();
         }
-        String wanted = Long.toString(mark);
-        return marks.entrySet().stream()
-                .filter(each -> each.getValue().equals(wanted))
+        return labels.entrySet().stream()
+                .filter(each -> test.test(each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     private void scan() {
         // After a pause a pid may belong to another process.
-        Map<Long, String> known = Machine.ticker().since(scannedNanos).compareTo(CACHE_AGE_MAX) < 0 ? marks : Map.of();
+        Map<Long, Labels> known = Machine.ticker().since(scannedNanos).compareTo(CACHE_AGE_MAX) < 0 ? labels : Map.of();
         scannedNanos = Machine.ticker().nanos();
-        marks = PathRules.entries(PROC).stream()
-                .map(each -> String.valueOf(each.getFileName()))
-                .filter(name -> Character.isDigit(name.charAt(0)))
-                .map(Long::valueOf)
-                .collect(Collectors.toMap(
-                        pid -> pid,
-                        pid -> Objects.requireNonNullElseGet(
-                                known.get(pid), () -> limit(PROC.resolve(pid + "/limits"), "Max file locks"))));
+        labels = new HashMap<>();
+        for (Path folder : PathRules.entries(PROC)) {
+            String name = String.valueOf(folder.getFileName());
+            if (Character.isDigit(name.charAt(0))) {
+                long pid = Long.parseLong(name);
+                Labels old = known.get(pid);
+                labels.put(pid, old == null || old.root < 0 ? Labels.of(pid) : old);
+            }
+        }
     }
 
     /** Returns a soft limit as it is written in the file. */

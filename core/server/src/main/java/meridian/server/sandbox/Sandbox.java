@@ -44,12 +44,11 @@ public final class Sandbox {
     boolean connectsAnywhere;
     boolean leadsSession;
     boolean cachesFiles;
-    boolean isConfined = true;
     long memoryBytes = Long.MAX_VALUE;
     int tasks = TASKS;
     double cpus;
     Optional<SharedLimit> sharedMemory = Optional.empty();
-    Optional<DiskLimit> diskLimit = Optional.empty();
+    final List<DiskLimit> diskLimits = new ArrayList<>();
     private final List<Runnable> endActions = new ArrayList<>();
     private Optional<Path> home = Optional.empty();
 
@@ -211,15 +210,9 @@ public final class Sandbox {
         return memory(Math.min(memoryBytes, limit.max()));
     }
 
-    /** Limits its temporary files. This also applies to a child that is {@link #unconfined}. */
+    /** Limits some of its files, such as the temporary ones. */
     public Sandbox disk(DiskLimit limit) {
-        diskLimit = Optional.of(limit);
-        return this;
-    }
-
-    /** Lifts all restrictions and limits. This is for a container runtime, which needs the node's rights, and isolates what it starts. */
-    public Sandbox unconfined() {
-        isConfined = false;
+        diskLimits.add(limit);
         return this;
     }
 
@@ -250,9 +243,26 @@ public final class Sandbox {
         return node.start(this, builder);
     }
 
+    /** Starts a process elsewhere, and confines it there. */
+    @FunctionalInterface
+    public interface Delegate {
+        DelegatedProcess start(Confinement confinement) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Lets another program start the child and confine its files. Its network is that program's task too. The node still
+     * measures the child.
+     *
+     * @param canJoinCgroups whether the process can join those of the node
+     */
+    public Child delegate(Delegate delegate, boolean canJoinCgroups) throws IOException, InterruptedException {
+        return node.delegate(this, delegate, canJoinCgroups);
+    }
+
     /** Deletes its folders. Call it only for a sandbox that will not be started. */
     public void discard() {
         endActions.forEach(Runnable::run);
+        endActions.clear();
         Sandboxes.delete(folder);
         home.ifPresent(Sandboxes::delete);
     }

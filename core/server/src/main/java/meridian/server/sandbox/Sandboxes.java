@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,11 +36,15 @@ public final class Sandboxes implements AutoCloseable {
     private static final boolean IS_SUPPORTED = System.getProperty("os.name").equals("Linux")
             && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"));
 
+    private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+
     /** Children get about two thirds of the node's share of a busy processor. */
     private static final int NICENESS = 2;
 
     private static final long CLOSE_SECONDS_MAX = 4;
-    private static final String DELETE = "rm -rf -- \"$1\" || { chmod -R u+rwx \"$1\"; rm -rf -- \"$1\"; }";
+    private static final String DELETE = """
+            rm -rf -- "$1" || { chmod -R u+rwx "$1"; rm -rf -- "$1"; } || unshare --map-root-user --map-auto rm -rf -- "$1"
+            """;
     private static final long CGROUP_HEADROOM_BYTES = 64 << 20;
     private static final List<String> LAUNCHER_OPTIONS = List.of(
             "-Xmx16m",
@@ -140,36 +145,71 @@ public final class Sandboxes implements AutoCloseable {
                     REFUSED,
                     "node.sandbox is required, but the kernel does not restrict "
                             + String.join("; ", Kernel.LANDLOCK.gaps()));
-            if (config.mode() != SandboxConfig.Mode.OFF && sandbox.isConfined) {
+            if (config.mode() != SandboxConfig.Mode.OFF) {
                 builder.environment()
                         .entrySet()
                         .removeIf(each -> !sandbox.variables.contains(each.getKey())
                                 && Machine.variable(each.getKey()).equals(Optional.of(each.getValue())));
             }
-            Optional<Cgroups.Group> cgroup = IS_SUPPORTED && sandbox.isConfined ? limit(sandbox) : Optional.empty();
+            Optional<Cgroups.Group> cgroup = IS_SUPPORTED ? createCgroup(sandbox) : Optional.empty();
             if (IS_SUPPORTED) {
                 builder.command(Stream.concat(launcher(sandbox, cgroup).stream(), builder.command().stream())
                         .toList());
             } else if (sandbox.leadsSession) {
                 builder.command().addFirst("setsid");
             }
-            Child child = new Child(builder.start(), sandbox, cgroup, this);
-            CompletableFuture<?> watcher = Tasks.run(child::watch);
-            watchers.put(child, watcher);
-            watcher.whenComplete((_, _) -> watchers.remove(child));
-            return child;
+            return watch(new Child(builder.start(), sandbox, cgroup, this));
         } catch (IOException | RuntimeException e) {
             sandbox.discard();
             throw e;
         }
     }
 
-    /** A cgroup also counts the page cache, so its limit is above the one that the node measures. */
-    private Optional<Cgroups.Group> limit(Sandbox sandbox) throws IOException {
+    Child delegate(Sandbox sandbox, Sandbox.Delegate delegate, boolean canJoinCgroups)
+            throws IOException, InterruptedException {
+        Optional<Cgroups.Group> cgroup = Optional.empty();
+        try {
+            cgroup = canJoinCgroups ? createCgroup(sandbox) : Optional.empty();
+            Confinement confinement = new Confinement(
+                    rules.mounts(sandbox.paths),
+                    SeccompFilter.inNamespaces(IS_ARM),
+                    fileBytesMax(sandbox),
+                    limitMemory(sandbox),
+                    sandbox.tasks,
+                    sandbox.cpus,
+                    cgroup.map(Cgroups.Group::entrances).orElse(List.of()));
+            return watch(new Child(delegate.start(confinement), sandbox, cgroup, this));
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            cgroup.ifPresent(Cgroups.Group::remove);
+            sandbox.discard();
+            throw e;
+        }
+    }
+
+    private Child watch(Child child) {
+        CompletableFuture<?> watcher = Tasks.run(child::watch);
+        watchers.put(child, watcher);
+        watcher.whenComplete((_, _) -> watchers.remove(child));
+        return child;
+    }
+
+    private Optional<Cgroups.Group> createCgroup(Sandbox sandbox) throws IOException {
+        return Kernel.CGROUPS.create(limitMemory(sandbox), sandbox.tasks, sandbox.cpus);
+    }
+
+    /** Applies the node's maximum, and returns the limit for a cgroup. That also counts the page cache, so it is higher. */
+    private long limitMemory(Sandbox sandbox) {
         long most = config.memoryMax() > 0 ? config.memoryMax() : Kernel.MEMORY_BYTES / 4 * 3;
         sandbox.memory(Math.min(sandbox.memoryBytes, most));
         long bytes = sandbox.cachesFiles ? most : sandbox.memoryBytes;
-        return Kernel.CGROUPS.create(bytes + bytes / 8 + CGROUP_HEADROOM_BYTES, sandbox.tasks, sandbox.cpus);
+        return bytes + bytes / 8 + CGROUP_HEADROOM_BYTES;
+    }
+
+    private static OptionalLong fileBytesMax(Sandbox sandbox) {
+        return sandbox.diskLimits.stream()
+                .filter(limit -> limit.coversAllWrites)
+                .mapToLong(DiskLimit::fileBytesMax)
+                .min();
     }
 
     private List<String> launcher(Sandbox sandbox, Optional<Cgroups.Group> cgroup) {
@@ -180,27 +220,16 @@ public final class Sandboxes implements AutoCloseable {
         BiConsumer<String, Object> option = (name, value) -> command.addAll(List.of(name, value.toString()));
         option.accept("parent", ProcessHandle.current().pid());
         option.accept("leads", sandbox.leadsSession ? "session" : "group");
-        if (!sandbox.isConfined) {
-            command.add("--");
-            return command;
-        }
         option.accept("nice", NICENESS);
         option.accept("mark", sandbox.mark);
-        boolean limitsFiles = sandbox.diskLimit.isPresent() && sandbox.diskLimit.get().coversAllWrites;
-        if (limitsFiles) {
-            option.accept("file-size", sandbox.diskLimit.get().fileBytesMax());
-        }
+        fileBytesMax(sandbox).ifPresent(bytes -> option.accept("file-size", bytes));
         Landlock kernel = Kernel.LANDLOCK;
         if (config.mode() != SandboxConfig.Mode.OFF && kernel.isUsable()) {
             long ports = kernel.portRights() & (sandbox.connectsAnywhere ? Landlock.BIND : ~0L);
             option.accept("ruleset", kernel.fileRights() + ":" + ports + ":" + kernel.scopes());
             option.accept(
                     "seccomp",
-                    SeccompFilter.of(
-                                    System.getProperty("os.arch").equals("aarch64"),
-                                    sandbox.connectsAnywhere,
-                                    sandbox.diskLimit.isPresent())
-                            .stream()
+                    SeccompFilter.of(IS_ARM, sandbox.connectsAnywhere, !sandbox.diskLimits.isEmpty()).stream()
                             .map(String::valueOf)
                             .collect(Collectors.joining(":")));
             Stream.of(system(), rules.of(sandbox.paths))
@@ -227,8 +256,11 @@ public final class Sandboxes implements AutoCloseable {
         return system;
     }
 
-    /** A child may have left folders without permissions, or may still swap one for a link. Unlike the node's own code, {@code rm} copes with both. */
-    static void delete(Path folder) {
+    /**
+     * Deletes a folder that a child has written to. That may have left folders without permissions, or files of subordinate users, or may
+     * still swap a folder for a link. Unlike the node's own code, {@code rm} copes with all of them.
+     */
+    public static void delete(Path folder) {
         try {
             if (Machine.disk().exists(folder)
                     && new ProcessBuilder("sh", "-c", DELETE, "sh", folder.toString())

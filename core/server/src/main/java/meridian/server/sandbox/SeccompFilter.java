@@ -1,8 +1,11 @@
 package meridian.server.sandbox;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 
 /** Builds the seccomp program that stops the system calls by which a child could get around Landlock. */
 final class SeccompFilter {
@@ -63,6 +66,9 @@ final class SeccompFilter {
         SENDMSG(46, 211),
         SENDMMSG(307, 269),
         IO_URING_SETUP(425, 425),
+        ADD_KEY(248, 217),
+        REQUEST_KEY(249, 218),
+        KEYCTL(250, 219),
         FALLOCATE(285, 47),
         IOCTL(16, 29),
         OPEN(2, -1),
@@ -103,6 +109,21 @@ final class SeccompFilter {
         }
         filter.add(RETURN, 0, 0, ALLOW);
         return filter.program;
+    }
+
+    /** Returns the program for a child in namespaces, which already protect other processes, their ports and their files. */
+    static Bytes inNamespaces(boolean isArm) {
+        SeccompFilter filter = new SeccompFilter(isArm);
+        filter.refuseOtherNumberings();
+        filter.stop(Call.IO_URING_SETUP, REFUSE);
+        // The kernel's keyrings belong to a user, in all namespaces.
+        Stream.of(Call.ADD_KEY, Call.REQUEST_KEY, Call.KEYCTL).forEach(call -> filter.stop(call, UNKNOWN_CALL));
+        filter.refuseAllocation();
+        filter.add(RETURN, 0, 0, ALLOW);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(filter.program.size() * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        filter.program.forEach(bytes::putLong);
+        return Bytes.wrap(bytes.array());
     }
 
     private void refuseOtherNumberings() {
@@ -159,9 +180,13 @@ final class SeccompFilter {
     }
 
     /** One such call takes a whole disk, also beyond the limit of a file's size. Where it is unsupported, programs write zeros. */
-    private void protectDisk() {
+    private void refuseAllocation() {
         stop(Call.FALLOCATE, UNSUPPORTED);
         ALLOCATING_IOCTLS.forEach(request -> refuseIf(Call.IOCTL, 1, IF_EQUAL, request));
+    }
+
+    private void protectDisk() {
+        refuseAllocation();
         // A file without a name would not change its folder, by which DiskLimit knows of it. The flags of openat2 are
         // out of a filter's reach.
         for (Call call : List.of(Call.OPEN, Call.OPENAT)) {

@@ -20,7 +20,7 @@ public final class SharedLimit {
         max = bytes;
     }
 
-    synchronized long max() {
+    public synchronized long max() {
         return max;
     }
 

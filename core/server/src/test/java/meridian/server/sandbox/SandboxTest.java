@@ -274,7 +274,7 @@ class SandboxTest {
 
     @Test
     void the_name_of_a_process_is_not_taken_for_its_memory() {
-        assertThat(ProcessTable.kibibytes("Name:\t\rRssAnon:\nRssAnon:\t 12 kB\n", "RssAnon:"))
+        assertThat(ProcessTable.numberAfter("Name:\t\rRssAnon:\nRssAnon:\t 12 kB\n", "RssAnon:"))
                 .isEqualTo(12);
     }
 

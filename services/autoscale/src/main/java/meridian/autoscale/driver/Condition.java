@@ -38,7 +38,7 @@ public record Condition(State state, String reason) {
         DRIVER_TIMEOUT,
         DRIVER_FAILED,
         PERMISSION_DENIED,
-        /** No node of the region can make decisions. */
+        /** No node of the region can make decisions, or the volume of its service is not there. */
         UNAVAILABLE;
 
         public boolean isFailing() {

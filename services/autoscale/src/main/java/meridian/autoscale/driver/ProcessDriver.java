@@ -31,6 +31,7 @@ public final class ProcessDriver implements Driver {
             case CRASH_LOOP -> Condition.State.CRASH_LOOP;
             case UPDATING -> Condition.State.UPDATING;
             case NO_ROOM -> Condition.State.QUOTA_EXCEEDED;
+            case NO_VOLUME -> Condition.State.UNAVAILABLE;
         };
         return new Condition(state, notice.reason());
     }

@@ -144,7 +144,7 @@ public abstract class BackupCommands extends RemoteCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "KIND",
-                description = "As in `backup show`, such as space, topic, bucket or database.")
+                description = "As in `backup show`, such as space, topic, bucket, database or volume.")
         private String kind = "";
 
         @Parameters(index = "1", paramLabel = "ITEM", description = "Its name in the backup.")

@@ -19,6 +19,7 @@ import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.run.Origin;
+import meridian.run.ProcessRuntime;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
@@ -43,15 +44,24 @@ public final class BuildCache implements AutoCloseable {
         }
     }
 
-    /** @param forOtherUser whether the instances run as another user than the node, who cannot enter its data folder */
-    public BuildCache(NodeContext node, BuildStore store, boolean forOtherUser) {
+    public BuildCache(NodeContext node, BuildStore store, ProcessRuntime.OnNode processes) {
         this.node = node;
         this.disk = node.environment().disk();
         this.store = store;
         Path own = node.folder().resolve(FOLDER).toAbsolutePath();
         disk.delete(own);
-        this.folder =
-                forOtherUser ? Path.of(System.getProperty("java.io.tmpdir"), "meridian-builds-" + randomName()) : own;
+        // Another user cannot enter the node's data folder.
+        this.folder = processes.hasOwnUser()
+                ? Path.of(System.getProperty("java.io.tmpdir"), "meridian-builds-" + randomName())
+                : own;
+        if (processes.isEnabled()) {
+            disk.createFolders(folder);
+            disk.share(folder);
+        }
+    }
+
+    public Path folder() {
+        return folder;
     }
 
     private String randomName() {
@@ -82,7 +92,7 @@ public final class BuildCache implements AutoCloseable {
         });
         Path into = folder.resolve(key.application + "-" + randomName());
         disk.createFolders(into);
-        List.of(folder, into).forEach(disk::share);
+        disk.share(into);
         try {
             node.state().catchUp();
             store.unpack(key.application, key.hash, into);

@@ -89,8 +89,37 @@ public final class AppCommands {
                                 .examples("create", "--memory 8GiB")
                                 .examples("set", "--temporary-files 10GiB")
                                 .with()),
+                CommandEntry.group(
+                        "volume", "Moves and deletes volumes. `app show` lists them.", AppCommands::forVolumes),
                 CommandEntry.of("token", () -> new Token()),
                 CommandEntry.of("delete", () -> new Delete()));
+    }
+
+    private static List<CommandEntry> forVolumes() {
+        return List.of(
+                ApiCommand.change(
+                        "move",
+                        DeployApi.MOVE_VOLUME,
+                        "app volume move git data n2",
+                        move -> "Moving volume \"" + move.volume() + "\" to " + move.node()
+                                + ". See it with: meridian app show " + move.name()),
+                ApiCommand.change(
+                        "detach",
+                        DeployApi.DETACH_VOLUME,
+                        "app volume detach git data",
+                        id -> "Detaching volume \"" + id.volume()
+                                + "\". Restore it with: meridian backup restore-item volume " + id.name() + "."
+                                + id.volume()),
+                ApiCommand.delete(
+                        "delete",
+                        DeployApi.DELETE_VOLUME,
+                        "app volume delete git data",
+                        id -> "volume \"" + id.volume() + "\" of \"" + id.name() + "\""),
+                ApiCommand.delete(
+                        "prune",
+                        DeployApi.PRUNE_VOLUMES,
+                        "app volume prune git",
+                        name -> "the volumes of \"" + name + "\" that were set aside"));
     }
 
     /** Shows the progress of a release, and returns it when it has ended. */
@@ -254,7 +283,8 @@ public final class AppCommands {
     private static final class Delete extends OfApplication {
         @Option(
                 names = "--keep-data",
-                description = "Keep its databases, private cache, spaces, topics, queues, buckets and pipelines.")
+                description =
+                        "Keep its databases, private cache, volumes, spaces, topics, queues, buckets and pipelines.")
         private boolean keepData;
 
         @Mixin

@@ -12,6 +12,7 @@ import meridian.base.Formats;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.deploy.DeployApi;
+import org.jspecify.annotations.Nullable;
 
 /** Prints applications, releases and runs for people. */
 final class AppText {
@@ -82,6 +83,20 @@ final class AppText {
                             .flatMap(service ->
                                     service.regions().stream().flatMap(region -> rows(service.name(), region))));
         }
+        List<DeployApi.VolumeStatus> volumes = Objects.requireNonNullElse(status.volumes(), List.of());
+        if (!volumes.isEmpty()) {
+            screen.print("");
+            screen.table(
+                    "VOLUME SERVICE NODE USED SIZE NOTE",
+                    volumes.stream()
+                            .map(volume -> List.of(
+                                    volume.name(),
+                                    volume.service(),
+                                    volume.node(),
+                                    bytes(volume.usedBytes()),
+                                    bytes(volume.sizeBytes()),
+                                    volume.note())));
+        }
         if (!status.jobs().isEmpty()) {
             screen.print("");
             screen.table(
@@ -98,6 +113,10 @@ final class AppText {
                                                     run.id() + " " + run.state().label())
                                             .orElse(""))));
         }
+    }
+
+    private static String bytes(@Nullable Long count) {
+        return count == null ? "" : Formats.bytes(count);
     }
 
     private static Stream<List<?>> rows(String service, DeployApi.RegionStatus region) {

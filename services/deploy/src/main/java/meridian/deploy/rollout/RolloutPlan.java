@@ -259,8 +259,9 @@ final class RolloutPlan {
         }
         Optional<Condition.State> state =
                 seen.pool(service, region).map(pool -> pool.condition().state());
-        boolean lacksRoom = state.equals(Optional.of(Condition.State.QUOTA_EXCEEDED));
-        return waiting(rollout, lacksRoom ? activity + ", but " + reason : activity);
+        boolean cannotStart = state.equals(Optional.of(Condition.State.QUOTA_EXCEEDED))
+                || state.equals(Optional.of(Condition.State.UNAVAILABLE));
+        return waiting(rollout, cannotStart ? activity + ", but " + reason : activity);
     }
 
     /** An instance may need its whole start timeout twice before it counts as failing. */

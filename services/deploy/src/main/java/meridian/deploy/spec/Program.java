@@ -48,7 +48,7 @@ public record Program(
     /** Each is checked against the capacity of its nodes. */
     private static final int REGIONS_MAX = 64;
 
-    /** The node cannot measure a container, so only a reservation counts it against the application's quota. */
+    /** Many programs in images size themselves by their limit, or else by the whole machine. */
     private static final long IMAGE_MEMORY_BYTES = 512 << 20;
 
     static Program read(Fields fields, ProcessSpec.Role role) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.component.ServiceRoutes;
 import meridian.run.Origin;
 import meridian.run.ReleaseProcess;
+import meridian.run.VolumeName;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
@@ -98,6 +99,13 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
                 .orElse(List.of());
     }
 
+    /** Returns the service that has a volume. */
+    public Optional<Map.Entry<String, Service>> userOf(VolumeName volume) {
+        return services.entrySet().stream()
+                .filter(each -> each.getValue().process().volumes().containsKey(volume))
+                .findFirst();
+    }
+
     public List<ServiceRoutes.Route> routes() {
         return services.values().stream()
                 .flatMap(each -> each.routes().stream())
@@ -108,7 +116,7 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
         return withProcesses((_, process) -> process.with(change.apply(process.origin())));
     }
 
-    private Programs withProcesses(BiFunction<String, ReleaseProcess, ReleaseProcess> change) {
+    public Programs withProcesses(BiFunction<String, ReleaseProcess, ReleaseProcess> change) {
         Map<String, Service> nextServices = new LinkedHashMap<>(services);
         nextServices.replaceAll((name, service) -> service.with(change.apply(name, service.process())));
         Map<String, Job> nextJobs = new LinkedHashMap<>(jobs);

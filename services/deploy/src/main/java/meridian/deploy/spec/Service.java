@@ -7,6 +7,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.api.Declaration;
 import meridian.autoscale.ServicePolicy;
 import meridian.component.ServiceRoutes;
@@ -52,9 +53,22 @@ public record Service(
                 matches.isEmpty() || program.spec().listens(),
                 "route",
                 "a service with a route needs a port: remove health: none");
+        fields.check(
+                !program.spec().ports().hasIncoming() || program.spec().listens(),
+                "health",
+                "a service with ports needs a health check: remove health: none");
         Function<Tree, ServicePolicy> policy = fields.group(
                 "instances", ServicePolicy::read, "Its size in each region, with the keys of an autoscaling policy.");
         List<String> regions = Program.regions(fields, inherited);
+        boolean hasVolumes = !program.spec().storage().volumes().isEmpty();
+        fields.check(
+                !hasVolumes || regions.size() <= 1,
+                "regions",
+                "a volume is on one node, so its service needs one region: set the key regions");
+        fields.check(
+                program.image() != null || program.spec().storage().temporary().isEmpty(),
+                "temporary",
+                "temporary is for the volumes of an image; a build has $TMPDIR");
         List<String> before = Program.words(fields.values(
                 "before",
                 Kinds.TEXT,
@@ -68,9 +82,13 @@ public record Service(
                 "How long a rollout observes its first instance, and at the end all.");
         return (name, keys) -> {
             ReleaseProcess process = program.named(application, name);
-            List<ServiceRoutes.Route> routes = matches.stream()
+            List<ServiceRoutes.Route> routes = Stream.concat(
+                            matches.stream()
+                                    .map(each ->
+                                            new ServiceRoutes.Route(each.host, each.path, process.service(), null)),
+                            program.spec().ports().published().stream()
+                                    .map(port -> new ServiceRoutes.Route("", "", process.service(), port)))
                     .distinct()
-                    .map(each -> new ServiceRoutes.Route(each.host, each.path, process.service(), null))
                     .toList();
             return new Service(
                     process,

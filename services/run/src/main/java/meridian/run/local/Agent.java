@@ -3,8 +3,10 @@ package meridian.run.local;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -36,8 +38,13 @@ import meridian.run.InstanceStatus;
 import meridian.run.InstanceStatus.Phase;
 import meridian.run.ProcessTemplate;
 import meridian.run.Quotas;
+import meridian.run.ReleaseProcess;
+import meridian.run.network.InstanceNetwork;
+import meridian.run.network.Peer;
+import meridian.server.PrivateNetwork;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Sandbox;
 import meridian.server.sandbox.Sandboxes;
 import org.jspecify.annotations.Nullable;
 
@@ -54,13 +61,14 @@ final class Agent implements AutoCloseable {
     final ClientVariables clientVariables;
     final Quotas quotas;
     final SharedLimits sharedLimits;
+    final Runner runner;
+    final InstanceNetwork network;
+    final LocalVolumes volumes;
     private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
     private final Set<LocalExecution> executions = ConcurrentHashMap.newKeySet();
-    private final Containers containers;
-
-    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
     private final Rpc<Query, Report> reports;
     private final Rpc<String, Boolean> usage;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
@@ -85,11 +93,17 @@ final class Agent implements AutoCloseable {
         this.clientVariables = new ClientVariables(node);
         this.self = node.cluster().self().node().name();
         this.logs = logs;
-        this.reports =
-                node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
-        this.containers = new Containers(config, node.environment().disk());
+        this.runner = new Runner(node, config);
+        this.volumes = new LocalVolumes(node, runner);
+        this.network = new InstanceNetwork(
+                node, this::peers, () -> runner.gap().orElse(""), config.firstPort(), config.lastPort());
+        node.services().offer(PrivateNetwork.class, network);
+        node.services().offer(ServiceDirectory.AddressPolicy.class, network);
         this.quotas = new Quotas(node.state());
         this.sharedLimits = new SharedLimits(quotas, this::capacity);
+        // Other nodes call at once, so the fields above must be set.
+        this.reports =
+                node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
         this.usage = node.cluster()
                 .rpc(
                         Rpc.Spec.of("autoscale-endpoint-used", String.class, Boolean.class),
@@ -106,6 +120,8 @@ final class Agent implements AutoCloseable {
         }
         this.unwatch = List.of(
                 node.state().watch(LocalRuntime.FLEETS, this::changed),
+                node.state().watch(LocalRuntime.FLEETS, network::changed),
+                node.state().watch(VolumeRows.COPIES, this::changed),
                 node.state().watch(Quotas.PREFIX, this::changed));
     }
 
@@ -117,8 +133,19 @@ final class Agent implements AutoCloseable {
         return processes.size();
     }
 
-    Containers containers() {
-        return containers;
+    /** Returns the instances of applications in all regions. */
+    private List<Peer> peers() {
+        List<Peer> peers = new ArrayList<>();
+        for (Fleet fleet : new JsonRow<>(node.state(), LocalRuntime.FLEETS, Fleet.class)
+                .below()
+                .values()) {
+            for (Fleet.Assignment each : fleet.assignments()) {
+                if (fleet.specOf(each) instanceof ReleaseProcess process) {
+                    peers.add(new Peer(each.id(), new NodeId(each.node()), process));
+                }
+            }
+        }
+        return peers;
     }
 
     /** Returns those of this node's instances and runs. */
@@ -146,7 +173,7 @@ final class Agent implements AutoCloseable {
                                 * (config.cpusMax() > 0
                                         ? config.cpusMax()
                                         : Runtime.getRuntime().availableProcessors()),
-                        containers.isInstalled())
+                        runner.runsImages())
                 : new Capacity(0, 0, 0, false);
     }
 
@@ -214,10 +241,10 @@ final class Agent implements AutoCloseable {
                 .flatMap(each -> each.application().stream())
                 .collect(Collectors.toSet()));
         processes.values().removeIf(each -> each.phase() == Phase.STOPPED);
-        ports.keySet().retainAll(processes.keySet());
         Set<String> wanted = new HashSet<>();
         fleets.forEach((target, fleet) -> own(fleet)
-                .filter(each -> !each.stopping())
+                .filter(each -> !each.stopping()
+                        && volumes.placement(fleet.specOf(each)).allows(self))
                 .forEach(each -> {
                     wanted.add(each.id());
                     if (!processes.containsKey(each.id()) && hasRoom(fleet.specOf(each))) {
@@ -276,43 +303,45 @@ final class Agent implements AutoCloseable {
     }
 
     /** Removes what a process has registered itself. If that fails, its own health check there will. */
-    void deregister(int port) {
-        if (port > 0) {
-            Tasks.run(() -> node.services().use(ServiceDirectory.class).deregister(address(port)));
-        }
+    void deregister(Address address) {
+        Tasks.run(() -> node.services().use(ServiceDirectory.class).deregister(address));
     }
 
-    Address address(int port) {
-        return new Address(node.locality().host(), port);
-    }
-
-    /** Returns whether a gateway may still send requests to this port. One that is alive but slow to respond may. */
-    boolean isInUse(int port) {
+    /** Returns whether a gateway may still send requests to this address. One that is alive but slow to respond may. */
+    boolean isInUse(Address address) {
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
         Map<NodeId, Boolean> used =
-                usage.callEach(alive, address(port).toString(), TIMEOUT).join();
+                usage.callEach(alive, address.toString(), TIMEOUT).join();
         return used.size() < alive.size() || used.containsValue(true);
     }
 
     /**
      * Chooses a port at random, because several nodes may share a machine, and so that a stale address rarely leads to
-     * another service.
+     * another service. It is reserved until the sandbox has ended.
      */
-    synchronized int assignPort(String instance) {
-        ports.remove(instance);
+    int assignPort(Sandbox sandbox) {
         for (int i = 0; i < PORT_ATTEMPTS_MAX; i++) {
             int port = config.firstPort()
                     + node.environment().randomness().nextInt(config.lastPort() - config.firstPort() + 1);
-            if (!ports.containsValue(port) && isFree(port)) {
-                ports.put(instance, port);
+            if (reservePort(port, sandbox)) {
                 return port;
             }
         }
         throw new Refusal(REFUSED, "no port from " + config.firstPort() + " to " + config.lastPort() + " is free");
     }
 
+    synchronized boolean reservePort(int port, Sandbox sandbox) {
+        if (ports.contains(port) || !isFree(port)) {
+            return false;
+        }
+        ports.add(port);
+        sandbox.onEnd(() -> ports.remove(port));
+        return true;
+    }
+
     private static boolean isFree(int port) {
-        try (var _ = new ServerSocket(port)) {
+        try (var _ = new ServerSocket(port);
+                var _ = new DatagramSocket(port)) {
             return true;
         } catch (IOException _) {
             return false;
@@ -334,6 +363,9 @@ final class Agent implements AutoCloseable {
                     .join();
             processes.values().forEach(ManagedProcess::abandon);
         }
+        volumes.close();
+        network.close();
+        runner.close();
         logs.close();
     }
 }

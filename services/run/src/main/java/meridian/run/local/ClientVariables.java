@@ -53,17 +53,28 @@ final class ClientVariables {
         this.title = ProcessRuntime.TOKEN_TITLE + node.cluster().self().node().name();
     }
 
-    /** @param folder of the instance, for the files that the variables name */
-    Map<String, String> of(String user, ClientProtocol.Instance instance, Path folder) {
+    /** @param files that the variables name, by their names in the instance's folder */
+    record Result(Map<String, String> variables, Map<String, Bytes> files) {
+        static final Result NONE = new Result(Map.of(), Map.of());
+    }
+
+    /**
+     * @param known the instance's other variables
+     * @param folder in which the instance will find the files
+     */
+    Result of(String user, String host, Map<String, String> known, Path folder) {
         NodeReport report = node.report();
         List<NodeReport.Port> ports = report.ports();
         Optional<ClientProtocol.Login> login = login(user);
         Map<String, String> variables = new HashMap<>();
-        Optional<TrustFiles> trust = Optional.empty();
+        Optional<Path> authorities = Optional.empty();
         if (ports.stream().anyMatch(NodeReport.Port::tls)) {
-            trust = Optional.of(writeTrustFiles(folder));
-            variables.putAll(trust.get().variables());
+            authorities = Optional.of(authoritiesFile());
         }
+        ClientProtocol.Instance instance = new ClientProtocol.Instance(host, known, authorities);
+        Optional<TrustFiles> trust = authorities.map(file ->
+                TrustFiles.of(folder, Bytes.wrap(node.environment().disk().read(file))));
+        trust.ifPresent(files -> variables.putAll(files.variables()));
         Optional<Remote.ClientTls> tls = trust.map(files -> new Remote.ClientTls(files.authorities(), null, null));
         for (Component<?> component : report.components()) {
             for (NodeReport.Port port : ports) {
@@ -82,7 +93,7 @@ final class ClientVariables {
             }
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
-        return variables;
+        return new Result(variables, trust.map(TrustFiles::contents).orElse(Map.of()));
     }
 
     /** Adds it to the variable that the command {@code java} reads. An option on its command line takes precedence. */
@@ -125,16 +136,13 @@ final class ClientVariables {
         return address.isWildcard() ? new Address(node.locality().host(), address.port()) : address;
     }
 
-    private TrustFiles writeTrustFiles(Path folder) {
-        Path authorities = node.settings()
+    private Path authoritiesFile() {
+        return node.settings()
                 .peerTls()
                 .flatMap(TlsFiles::authorities)
                 .orElseThrow(() ->
-                        new Refusal(REFUSED, "process.account needs peer.tls on a node whose client ports have TLS"));
-        return TrustFiles.write(
-                folder,
-                Bytes.wrap(node.environment().disk().read(authorities)),
-                node.environment().disk());
+                        new Refusal(REFUSED, "process.account needs peer.tls on a node whose client ports have TLS"))
+                .toAbsolutePath();
     }
 
     private synchronized Optional<ClientProtocol.Login> login(String user) {

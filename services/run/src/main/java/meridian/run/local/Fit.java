@@ -13,6 +13,8 @@ import meridian.run.ProcessTemplate;
 
 /** Checks whether the minimum sizes of groups fit on the nodes of a region, by placing each instance on the node with the most free slots. */
 final class Fit {
+    static final String IMAGES_NEED = "they need Podman, and isolation, which `meridian doctor` checks";
+
     private final String region;
     private final List<Capacity> free;
     private final boolean isEnabled;
@@ -93,7 +95,7 @@ final class Fit {
     private String describe(String name, String what, Capacity need) {
         String start = name + " does not fit in " + region + ": ";
         if (need.containers() && free.stream().noneMatch(Capacity::containers)) {
-            return start + "no node has the program of autoscale.process.container-runtime";
+            return start + "no node can run images: " + IMAGES_NEED;
         }
         long memory = free.stream().mapToLong(Capacity::memoryBytes).max().orElse(0);
         long milliCpus = free.stream().mapToLong(Capacity::milliCpus).max().orElse(0);

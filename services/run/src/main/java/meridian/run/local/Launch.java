@@ -1,8 +1,10 @@
 package meridian.run.local;
 
+import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNAVAILABLE;
 
 import java.io.File;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,14 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import meridian.base.DiskReserve;
+import meridian.base.Address;
+import meridian.base.Disk;
+import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
-import meridian.component.ClientProtocol;
 import meridian.component.Quarantine;
 import meridian.component.Telemetry;
 import meridian.run.Origin;
@@ -29,13 +34,16 @@ import meridian.run.ProcessSpec;
 import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseInputs;
 import meridian.run.ReleaseProcess;
+import meridian.run.network.Peer;
 import meridian.server.ChildCommand;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Child;
 import meridian.server.sandbox.DiskLimit;
 import meridian.server.sandbox.Sandbox;
+import org.jspecify.annotations.Nullable;
 
-/** One start of an instance or a run: its sandbox or container, its variables and its command line. */
+/** One start of an instance or a run: its namespaces or its sandbox, its variables and its command line. */
 final class Launch {
     /**
      * The wrapper may run as root, so variables such as LD_PRELOAD pass it under a prefix, which this script removes. As
@@ -50,64 +58,105 @@ final class Launch {
     static final Duration LAST_LINES_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Set<String> INHERITED = Set.of("PATH", "LANG", "LC_CTYPE", "TZ");
+
+    /** Programs report a refusal by the sandbox in these words. The kernel tells the node nothing about it. */
+    private static final Pattern REFUSAL = Pattern.compile("Permission denied|Read-only file system|EACCES|EROFS");
+
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final Agent agent;
     private final ProcessTemplate template;
     private final ProcessSpec spec;
-    private final String container;
+    private final Sandbox sandbox;
+    private final Consumer<String> log;
     private final String item;
     private final Path temporary;
+    private final Optional<Isolation> isolation;
     private final String host;
+
+    /** It is 0 for a run. */
+    private final int port;
+
     private final Map<String, String> identity;
     private final Inputs inputs;
     private final Map<String, String> assigned;
     private final Redaction redaction;
+    private final AtomicBoolean hasExplainedRefusal = new AtomicBoolean();
     private volatile Quarantine.Start start = () -> {};
+    private volatile @Nullable Child child;
 
     /** Holds the values that must be fetched from the cluster before the process can start. */
-    private record Inputs(Path directory, Map<String, String> clientVariables, Map<String, String> secrets) {}
+    private record Inputs(Path directory, ClientVariables.Result clients, Map<String, String> secrets) {}
 
-    /**
-     * Fetches what the process needs, and declares what it may access.
-     *
-     * @param port 0 for none
-     */
+    /** Fetches what the process needs, and declares what it may access. */
     Launch(
             Agent agent,
             String target,
             String id,
             ProcessTemplate template,
-            int port,
+            boolean runsOnce,
             Sandbox sandbox,
             Consumer<String> log)
             throws InterruptedException {
         this.agent = agent;
         this.template = template;
         this.spec = template.spec();
-        this.container = "meridian-" + id + "-"
-                + Long.toHexString(agent.node.environment().randomness().nextLong());
-        this.item = itemOf(target, template, port == 0);
+        this.sandbox = sandbox;
+        this.log = log;
+        this.item = itemOf(target, template, runsOnce);
         sandbox.onEnd(this::started);
-        this.temporary = template.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
-        this.host = agent.address(port).host();
-        this.identity = identityVariables(id, port);
-        this.inputs = awaitInputs(log);
+        if (template instanceof ReleaseProcess process && isIsolated(runsOnce)) {
+            Peer peer =
+                    new Peer(id, agent.node.cluster().self().node(), runsOnce ? process.with(spec.forRun()) : process);
+            this.isolation = Optional.of(new Isolation(agent, peer));
+            this.temporary = Isolation.TEMPORARY;
+            this.host = peer.host();
+            this.port = peer.mainPort();
+        } else {
+            this.isolation = Optional.empty();
+            this.temporary = sandbox.homeOf(agent.config.user());
+            this.host = agent.node.locality().host();
+            this.port = runsOnce ? 0 : portOfMachine();
+        }
+        this.identity = identityVariables(id);
+        this.inputs = awaitInputs();
         // Who may read the logs of an application need not have its permissions.
         Stream<String> credentials = template instanceof PlainProcess
                 ? Stream.empty()
-                : ClientVariables.credentialsIn(inputs.clientVariables);
+                : ClientVariables.credentialsIn(inputs.clients.variables());
         this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
         this.assigned = assignVariables(target, id);
         requireNoCredentialsInCommand();
-        if (template.image().isPresent()) {
-            sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
-        } else {
-            confine(sandbox, port);
-        }
+        confine();
         if (template instanceof ReleaseProcess process) {
-            applyQuota(sandbox, process.origin().application());
+            applyQuota(process.origin().application());
         }
+    }
+
+    /** An image or a volume always needs the runner. A build can do without, unless the node's configuration forbids that. */
+    private boolean isIsolated(boolean runsOnce) {
+        Optional<String> problem = agent.runner.problem();
+        boolean hasVolumes = !runsOnce && !spec.storage().volumes().isEmpty();
+        if (template.image().isPresent()
+                || hasVolumes
+                || agent.config.isolation() == ProcessConfig.Isolation.REQUIRED) {
+            Refusal.unless(problem.isEmpty(), REFUSED, "its node cannot isolate it: " + problem.orElse(""));
+            return true;
+        }
+        return agent.runner.gap().isEmpty();
+    }
+
+    private int portOfMachine() {
+        int declared = spec.ports().main();
+        if (declared == 0) {
+            return agent.assignPort(sandbox);
+        }
+        Refusal.unless(
+                agent.reservePort(declared, sandbox),
+                REFUSED,
+                "it has no network of its own on this node, and cannot have the machine's port " + declared
+                        + ": remove the key port and listen on $PORT, or set update-order: stop-first");
+        return declared;
     }
 
     /** Returns its name in the {@link Quarantine}. */
@@ -120,16 +169,8 @@ final class Launch {
         };
     }
 
-    /** Any user of a container can read it, but no other user of the machine. */
-    private Path sharedFolder(Sandbox sandbox) {
-        Path folder = sandbox.homeOf(Optional.empty()).resolve("files");
-        agent.node.environment().disk().createFolders(folder);
-        agent.node.environment().disk().share(folder);
-        return folder;
-    }
-
     /** An outage of the cluster must not count as a crash of the release. */
-    private Inputs awaitInputs(Consumer<String> log) throws InterruptedException {
+    private Inputs awaitInputs() throws InterruptedException {
         String reported = "";
         Ticker ticker = agent.node.environment().ticker();
         long begun = ticker.nanos();
@@ -172,32 +213,37 @@ final class Launch {
         Map<String, String> secrets = release.secrets(origin);
         String image = origin.image();
         if (image != null) {
-            agent.containers().fetch(image);
+            agent.runner.fetch(image);
+        }
+        if (isolation.isPresent()) {
+            isolation.get().prepareVolumes();
         }
         return new Inputs(directory, clientVariables(secrets), secrets);
     }
 
-    private Map<String, String> clientVariables(Map<String, String> secrets) {
+    private ClientVariables.Result clientVariables(Map<String, String> secrets) {
         String account = template.account();
         if (account == null) {
-            return Map.of();
+            return ClientVariables.Result.NONE;
         }
         Map<String, String> known = new HashMap<>(identity);
         known.putAll(secrets);
-        ClientProtocol.Instance instance =
-                new ClientProtocol.Instance(host, Expansion.of(spec, known).variables(), agent.node.settings().peerTls().flatMap(tls -> tls.authorities()));
-        return agent.clientVariables.of(account, instance, temporary);
+        return agent.clientVariables.of(
+                account,
+                host,
+                Expansion.of(spec, known).variables(),
+                isolation.isPresent() ? Isolation.FILES : temporary);
     }
 
     /** An earlier version has accepted releases that this refuses. */
     private void requireNoCredentialsInCommand() {
         Set<String> credentials = new HashSet<>(inputs.secrets.keySet());
-        credentials.addAll(agent.clientVariables.namesOfCredentialsIn(inputs.clientVariables));
+        credentials.addAll(agent.clientVariables.namesOfCredentialsIn(inputs.clients.variables()));
         Expansion.requireNoCredentials(spec, credentials);
     }
 
     /** Returns the variables that say which process it is, and where it runs. */
-    private Map<String, String> identityVariables(String id, int port) {
+    private Map<String, String> identityVariables(String id) {
         Site site = agent.node.cluster().self();
         Map<String, String> variables = new HashMap<>();
         if (port > 0) {
@@ -223,7 +269,7 @@ final class Launch {
 
     /** Returns all variables that the node sets, and the secrets. */
     private Map<String, String> assignVariables(String target, String id) {
-        Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
+        Map<String, String> assigned = new HashMap<>(inputs.clients.variables());
         assigned.putAll(identity);
         if (template.image().isEmpty()) {
             // A JVM ignores TMPDIR and HOME, and would fail to write to the folders that it uses instead.
@@ -240,23 +286,26 @@ final class Launch {
         return assigned;
     }
 
-    private void applyQuota(Sandbox sandbox, String application) {
+    private void applyQuota(String application) {
         SharedLimits.Limits limits = agent.sharedLimits.limitsOf(application);
-        DiskReserve reserve = agent.node.diskAlarm().reserve();
-        if (template.image().isPresent()) {
-            sandbox.disk(DiskLimit.ofContainer(
-                    limits.temporaryFiles(), reserve, () -> agent.containers().writtenBytes(container)));
+        sandbox.memory(limits.memory());
+        if (isolation.isPresent()) {
+            isolation.get().limitFiles(sandbox, limits.temporaryFiles());
         } else {
-            sandbox.memory(limits.memory())
-                    .disk(DiskLimit.ofFolder(
-                            limits.temporaryFiles(),
-                            reserve.in(temporary),
-                            spec.limits().sandbox().write().isEmpty()));
+            sandbox.disk(DiskLimit.ofFolder(
+                    limits.temporaryFiles(),
+                    agent.node.diskAlarm().reserve().in(temporary),
+                    spec.limits().sandbox().write().isEmpty()));
         }
     }
 
     /** An instance serves clients, so it connects to anything. */
-    private void confine(Sandbox sandbox, int port) {
+    private void confine() {
+        ProcessSpec.Allowance more = spec.limits().sandbox();
+        sandbox.cpus(more.cpus()).tasks(more.tasks());
+        if (template.image().isPresent()) {
+            return;
+        }
         sandbox.inOwnSession().connectAnywhere().bind(port, 1).programsInPath();
         String program = spec.command().getFirst();
         // Otherwise a user who may only deploy could open any folder, by naming a file in it.
@@ -266,34 +315,51 @@ final class Launch {
         if (inputs.directory.getParent() != null) {
             sandbox.read(inputs.directory);
         }
-        ProcessSpec.Allowance more = spec.limits().sandbox();
         more.read().stream().map(Path::of).forEach(sandbox::read);
         more.write().stream().map(Path::of).forEach(sandbox::writeAnything);
         more.ports().forEach(each -> sandbox.bind(each, 1));
-        sandbox.cpus(more.cpus()).tasks(more.tasks());
+        spec.ports().exposed().forEach(each -> sandbox.bind(each, 1));
     }
 
     /**
-     * Prepares the process. Until {@link #started}, a crash of the node counts against it.
+     * Starts the process. Until {@link #started}, a crash of the node counts against it.
      *
      * @param lease see {@link ChildCommand#stoppingItsGroup}
      */
-    ProcessBuilder builder(Optional<Duration> lease) {
+    Child start(Optional<Duration> lease) throws IOException, InterruptedException {
         start = agent.node.quarantine().begin(item, Quarantine.Scope.CLUSTER);
         Expansion expanded = Expansion.of(spec, assigned);
+        Child started;
+        if (isolation.isPresent()) {
+            Isolation.Start request =
+                    new Isolation.Start(withInherited(expanded), inputs.directory, inputs.clients.files(), lease);
+            started = isolation.get().start(sandbox, request);
+        } else {
+            started = sandbox.start(builder(expanded, lease));
+        }
+        child = started;
+        return started;
+    }
+
+    private Expansion withInherited(Expansion expanded) {
+        Map<String, String> variables = new HashMap<>(expanded.variables());
+        if (template.image().isEmpty()) {
+            INHERITED.forEach(name -> Machine.variable(name).ifPresent(value -> variables.putIfAbsent(name, value)));
+        }
+        return new Expansion(variables, expanded.command());
+    }
+
+    private ProcessBuilder builder(Expansion expanded, Optional<Duration> lease) {
+        Disk disk = agent.node.environment().disk();
+        inputs.clients.files().forEach((name, content) -> {
+            disk.replace(temporary.resolve(name), content.array());
+            // The instance may run as another user.
+            disk.share(temporary.resolve(name));
+        });
         Map<String, String> variables = expanded.variables();
         List<String> words = expanded.command();
         ProcessBuilder builder =
                 new ProcessBuilder().directory(new File("/")).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        if (template.image().isPresent()) {
-            Containers runtime = agent.containers();
-            Containers.passVariables(builder, variables);
-            return builder.command(new ArrayList<>(ChildCommand.stoppingItsGroup(
-                    Optional.empty(),
-                    lease,
-                    runtime.removal(container),
-                    runtime.command(container, template, temporary, words))));
-        }
         List<String> command = Stream.concat(
                         Stream.of(
                                 "sh",
@@ -306,16 +372,41 @@ final class Launch {
                 .toList();
         builder.environment().keySet().retainAll(INHERITED);
         variables.forEach((name, value) -> builder.environment().put("_INSTANCE_" + name, value));
-        return builder.command(
-                new ArrayList<>(ChildCommand.stoppingItsGroup(agent.config.user(), lease, List.of(), command)));
+        return builder.command(new ArrayList<>(ChildCommand.stoppingItsGroup(agent.config.user(), lease, command)));
     }
 
     void started() {
         start.close();
     }
 
+    /** Returns where the gateway and its peers reach it. */
+    Address address() {
+        return new Address(host, port);
+    }
+
+    /** Returns why it cannot be reached, if that is known without a connection. */
+    Optional<String> listenProblem() {
+        Child started = child;
+        return isolation.isPresent() && started != null ? isolation.get().listenProblem(started) : Optional.empty();
+    }
+
+    /** Returns whether a backup has stopped it for a moment. */
+    boolean isPaused() {
+        return isolation.isPresent() && isolation.get().isPaused();
+    }
+
+    /** After the first line of output that may be about a refusal by the sandbox, it logs what that allows. */
+    void explain(String line) {
+        if (template.image().isEmpty() && REFUSAL.matcher(line).find() && !hasExplainedRefusal.getAndSet(true)) {
+            log.accept(
+                    "-- the sandbox may have refused this: a process can read its own files and the system's, and write only to $TMPDIR and its volumes"
+                            + (isolation.isPresent() ? "" : ", and listen only on $PORT")
+                            + ". Root can allow more with the key sandbox.");
+        }
+    }
+
     boolean hasValidCredentials() {
-        return template.account() == null || agent.clientVariables.areValid(inputs.clientVariables);
+        return template.account() == null || agent.clientVariables.areValid(inputs.clients.variables());
     }
 
     String redact(String line) {

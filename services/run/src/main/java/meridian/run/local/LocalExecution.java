@@ -19,6 +19,8 @@ import meridian.run.ProcessTemplate;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Child;
+import meridian.server.sandbox.DelegatedProcess;
 import meridian.server.sandbox.Sandbox;
 
 /**
@@ -62,7 +64,7 @@ final class LocalExecution implements Execution, Supervisor.Program {
 
     /** Returns the time after the last possible confirmation by which the process has certainly ended. */
     static Duration timeToEnd(Duration lease) {
-        // The wrapper waits two seconds between SIGTERM and SIGKILL, and then has to kill a container.
+        // The wrapper or the runner waits two seconds between SIGTERM and SIGKILL.
         return lease.plus(lease.dividedBy(CONFIRMATIONS_PER_LEASE)).plusSeconds(5);
     }
 
@@ -82,7 +84,7 @@ final class LocalExecution implements Execution, Supervisor.Program {
     @Override
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         try {
-            launch = Optional.of(new Launch(agent, log, id, template, 0, sandbox, this::log));
+            launch = Optional.of(new Launch(agent, log, id, template, true, sandbox, this::log));
         } finally {
             sandbox.onEnd(() -> cleanedUp.complete(true));
         }
@@ -90,10 +92,10 @@ final class LocalExecution implements Execution, Supervisor.Program {
     }
 
     @Override
-    public ProcessBuilder builder(List<String> command) {
+    public Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
         Refusal.unless(Poll.until(lease, this::isConfirmed), REFUSED, "its node could not confirm that it may start");
         renewed = ticker.nanos();
-        return launch.orElseThrow().builder(Optional.of(lease));
+        return launch.orElseThrow().start(Optional.of(lease));
     }
 
     private boolean isConfirmed() {
@@ -142,6 +144,7 @@ final class LocalExecution implements Execution, Supervisor.Program {
     @Override
     public boolean log(String line) {
         agent.logs().write(log, id, template, line);
+        launch.ifPresent(each -> each.explain(line));
         return false;
     }
 
@@ -168,7 +171,7 @@ final class LocalExecution implements Execution, Supervisor.Program {
         if (!outcome.isDone() && stopping.compareAndSet(false, true)) {
             Tasks.run(() -> {
                 process.ifPresent(running -> {
-                    running.toHandle().destroy();
+                    DelegatedProcess.terminate(running);
                     Supervisor.awaitExit(running, spec.timeouts().stop());
                 });
                 supervisor.join().close();

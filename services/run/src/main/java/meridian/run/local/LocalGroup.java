@@ -61,13 +61,16 @@ final class LocalGroup implements InstanceGroup {
                         .toList(),
                 new Agent.Query(name, withCpu, Capacity.neededBy(spec).max(Capacity.neededBy(canary.orElse(spec)))));
 
+        VolumePlacement placement = agent.volumes.placement(spec);
         Map<String, FleetPlan.Host> hosts = new HashMap<>();
         for (ClusterMember member : members) {
             Agent.Report report = reports.getOrDefault(member.node(), new Agent.Report(true, 0, List.of()));
             if (report.enabled()) {
-                hosts.put(
-                        member.node().name(),
-                        new FleetPlan.Host(member.site(), member.draining(), member.draining() ? 0 : report.free()));
+                String host = member.node().name();
+                // An instance leaves a member when its volume does.
+                boolean isDraining = member.draining() && !placement.node().equals(Optional.of(host));
+                int free = isDraining || !placement.allows(host) ? 0 : report.free();
+                hosts.put(host, new FleetPlan.Host(member.site(), isDraining, free));
             }
         }
         Map<String, InstanceStatus> instances = new TreeMap<>();
@@ -87,7 +90,8 @@ final class LocalGroup implements InstanceGroup {
                 .filter(each -> each.phase() != Phase.STOPPED)
                 .toList();
         int ready = (int) current.active().stream().filter(current::isReady).count();
-        return new Observation(current.active().size(), ready, cpu(shown), notice(current, shown), shown);
+        Optional<Notice> notice = placement.notice(hosts.keySet()).or(() -> notice(current, shown));
+        return new Observation(current.active().size(), ready, cpu(shown), notice, shown);
     }
 
     private static OptionalDouble cpu(List<InstanceStatus> instances) {
@@ -138,12 +142,19 @@ final class LocalGroup implements InstanceGroup {
                         // A service has its replacement ready before an instance stops, also at its maximum, unless it
                         // stops first.
                         max + (spec.application().isEmpty() ? 0 : 1),
-                        () -> name + "-"
-                                + HexFormat.of()
-                                        .toHexDigits(
-                                                node.environment().randomness().nextLong(), 8));
+                        this::newId);
         if (!next.equals(fleet)) {
             fence.accept(txn -> row.put(txn, next));
+        }
+    }
+
+    private String newId() {
+        while (true) {
+            String id = name + "-"
+                    + HexFormat.of().toHexDigits(node.environment().randomness().nextLong(), 8);
+            if (agent.network.isFree(id)) {
+                return id;
+            }
         }
     }
 }

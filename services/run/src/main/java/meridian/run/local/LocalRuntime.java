@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ import meridian.cluster.Table;
 import meridian.component.NodeContext;
 import meridian.run.Execution;
 import meridian.run.GroupName;
+import meridian.run.Image;
 import meridian.run.InstanceGroup;
 import meridian.run.InstanceSet;
 import meridian.run.Logs;
@@ -28,13 +30,17 @@ import meridian.run.ProcessRuntime;
 import meridian.run.ProcessTemplate;
 import meridian.run.Quotas;
 import meridian.run.ReleaseProcess;
+import meridian.run.Volumes;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
 /** Runs processes on the nodes' own machines. Each node's {@link Agent} starts its part of them. */
 public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
-    /** The prefix of the rows that say which instances run. A restored cluster must lack them. */
-    public static final String FLEETS = "fleets/";
+    /** The prefix of the rows that say which instances run. */
+    static final String FLEETS = "fleets/";
+
+    /** The prefixes of all rows that describe the nodes' machines, and that a restored cluster must lack. */
+    public static final List<String> NOT_RESTORED = List.of(FLEETS, VolumeRows.COPIES, VolumeRows.DISCARDS);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROCESSES_TIMEOUT = Duration.ofSeconds(2);
@@ -43,7 +49,7 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     private final NodeContext node;
     private final Agent agent;
     private final Rpc<Boolean, Capacity> capacities;
-    private final Rpc<String, String> pin;
+    private final Rpc<String, Image> pin;
     private final Rpc<String, Boolean> hasProcesses;
 
     /** @param applicationOfTarget returns the application whose file declares a target, for the residency of its output */
@@ -52,13 +58,16 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
         this.node = node;
         this.agent = new Agent(node, config, new InstanceLogs(node, config.logBytes(), applicationOfTarget));
 
-        // The calls have the names under which nodes of version 1.0.0 serve them.
+        // Most calls have the names under which nodes of version 1.0.0 serve them.
         Cluster cluster = node.cluster();
         this.capacities =
                 cluster.rpc(Rpc.Spec.of("autoscale-capacity", Boolean.class, Capacity.class), _ -> agent.capacity());
         this.pin = cluster.rpc(
+                Rpc.Spec.of("run-pin-image", String.class, Image.class),
+                image -> Refusal.unlessStopping(() -> agent.runner.pin(image)));
+        var _ = cluster.rpc(
                 Rpc.Spec.of("deploy-pin-image", String.class, String.class),
-                image -> Refusal.unlessStopping(() -> agent.containers().pin(image)));
+                image -> Refusal.unlessStopping(() -> agent.runner.pin(image)).reference());
         this.hasProcesses = cluster.rpc(
                 Rpc.Spec.of("deploy-has-processes", String.class, Boolean.class),
                 application -> !agent.templatesOf(application).isEmpty());
@@ -138,7 +147,7 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
 
     /** It asks a node that has a container runtime, preferably this one. */
     @Override
-    public String pinImage(String image) {
+    public Image pinImage(String image) {
         Cluster cluster = node.cluster();
         NodeId resolver =
                 capacities.callEach(cluster.nodes(ClusterMember::isAlive), true, TIMEOUT).join().entrySet().stream()
@@ -146,7 +155,7 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
                         .map(Map.Entry::getKey)
                         .min(Comparator.comparing(
                                 each -> !each.equals(cluster.self().node())))
-                        .orElseThrow(() -> new Refusal(REFUSED, "No node has a container runtime."));
+                        .orElseThrow(() -> new Refusal(REFUSED, "No node can run images: " + Fit.IMAGES_NEED + "."));
         try {
             return pin.call(resolver, image, PIN_TIMEOUT).join();
         } catch (CompletionException e) {
@@ -155,8 +164,18 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     }
 
     @Override
+    public Map<NodeId, String> isolationGaps() {
+        return agent.network.gaps();
+    }
+
+    @Override
     public Logs logs() {
         return agent.logs();
+    }
+
+    @Override
+    public Volumes volumes() {
+        return agent.volumes;
     }
 
     @Override
@@ -167,7 +186,11 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     @Override
     public OnNode onThisNode() {
         return new OnNode(
-                agent.config.enabled(), agent.config.user().isPresent(), agent.instances(), agent.templates());
+                agent.config.enabled(),
+                agent.config.user().isPresent(),
+                agent.instances(),
+                agent.templates(),
+                agent.runner.gap());
     }
 
     @Override

@@ -23,12 +23,13 @@ import meridian.run.InstanceStatus.Phase;
 import meridian.run.ProcessSpec;
 import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseProcess;
-import meridian.server.PrivateNetwork;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
 import meridian.server.probe.ProbeConnection;
 import meridian.server.probe.ProbeRequest;
+import meridian.server.sandbox.Child;
+import meridian.server.sandbox.DelegatedProcess;
 import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,6 @@ final class ManagedProcess implements Supervisor.Program {
     private final AtomicInteger restarts = new AtomicInteger();
     private final AtomicInteger recentFailures = new AtomicInteger();
     private volatile Phase phase = Phase.STARTING;
-    private volatile int port;
     private volatile Optional<Launch> launch = Optional.empty();
     private volatile String error = "";
     private volatile Optional<Run> run = Optional.empty();
@@ -86,14 +86,13 @@ final class ManagedProcess implements Supervisor.Program {
     @Override
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         enter(Phase.STARTING);
-        port = agent.assignPort(id);
-        launch = Optional.of(new Launch(agent, target, id, template, port, sandbox, this::log));
+        launch = Optional.of(new Launch(agent, target, id, template, false, sandbox, this::log));
         return spec.command();
     }
 
     @Override
-    public ProcessBuilder builder(List<String> command) {
-        return launch.orElseThrow().builder(Optional.empty());
+    public Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
+        return launch.orElseThrow().start(Optional.empty());
     }
 
     @Override
@@ -124,6 +123,7 @@ final class ManagedProcess implements Supervisor.Program {
     @Override
     public boolean log(String line) {
         agent.logs().write(target, id, template, line);
+        launch.ifPresent(each -> each.explain(line));
         return false;
     }
 
@@ -134,7 +134,7 @@ final class ManagedProcess implements Supervisor.Program {
         recentFailures.incrementAndGet();
         enter(Phase.BACK_OFF);
         log("-- " + exit.message());
-        agent.deregister(port);
+        deregister();
         return !stopping.get();
     }
 
@@ -149,20 +149,32 @@ final class ManagedProcess implements Supervisor.Program {
         return stopped.isDone() ? Phase.STOPPED : stopping.get() ? Phase.DRAINING : phase;
     }
 
+    /** Returns that of its last start. */
+    private Optional<Address> address() {
+        return launch.map(Launch::address).filter(each -> each.port() > 0);
+    }
+
+    private void deregister() {
+        address().ifPresent(agent::deregister);
+    }
+
     Optional<ServiceDirectory.Registration> registration() {
-        return Optional.of(new ServiceDirectory.Registration(id, template.service(), agent.address(port)))
-                .filter(_ -> spec.listens() && phase() == Phase.READY);
+        if (!spec.listens() || phase() != Phase.READY) {
+            return Optional.empty();
+        }
+        return address().map(address -> new ServiceDirectory.Registration(id, template.service(), address));
     }
 
     /** @param unregistered present while it waits for the registry, with the last error if there was one */
     InstanceStatus status(String node, boolean withCpu, Optional<String> unregistered) {
         Phase now = unregistered.isPresent() ? Phase.STARTING : phase();
         Optional<Run> alive = run.filter(each -> each.process.isAlive());
+        Optional<Address> address = address().filter(_ -> spec.listens());
         return new InstanceStatus(
                 id,
                 node,
                 now,
-                spec.listens() ? port : 0,
+                address.map(Address::port).orElse(0),
                 alive.map(each -> each.process.pid()).orElse(0L),
                 restarts.get(),
                 alive.filter(_ -> withCpu && now == Phase.READY)
@@ -170,7 +182,7 @@ final class ManagedProcess implements Supervisor.Program {
                         .orElse(null),
                 recentFailures.get() > 1 ? error : unregistered.orElse(""),
                 template instanceof ReleaseProcess process ? process.origin().release() : null,
-                spec.listens() && port > 0 ? agent.address(port).toString() : null);
+                address.map(Address::toString).orElse(null));
     }
 
     /** Deregisters it, waits for the gateways' requests, and terminates it. */
@@ -195,12 +207,12 @@ final class ManagedProcess implements Supervisor.Program {
     private void drain() {
         long begun = ticker.nanos();
         boolean used = spec.listens();
-        agent.deregister(port);
+        deregister();
         while (used
                 && run.filter(each -> each.process.isAlive()).isPresent()
                 && ticker.since(begun).toMillis() < spec.timeouts().drain().toMillis()) {
             LockSupport.parkNanos(DRAIN_POLL.toNanos());
-            used = agent.isInUse(port);
+            used = agent.isInUse(launch.orElseThrow().address());
         }
     }
 
@@ -251,8 +263,16 @@ final class ManagedProcess implements Supervisor.Program {
             if (!spec.listens()) {
                 return Optional.empty();
             }
-            Address address = agent.address(port);
-            try (ProbeConnection connection = new ProbeConnection(address, PrivateNetwork.NONE, CHECK_TIMEOUT, ticker)) {
+            Launch started = launch.orElseThrow();
+            // A request shows it too, and costs less once the instance works.
+            if (!spec.health().isHttp() || phase != Phase.READY) {
+                Optional<String> problem = started.listenProblem();
+                if (problem.isPresent()) {
+                    return problem;
+                }
+            }
+            Address address = started.address();
+            try (ProbeConnection connection = new ProbeConnection(address, agent.network, CHECK_TIMEOUT, ticker)) {
                 int status = !spec.health().isHttp()
                         ? HttpURLConnection.HTTP_OK
                         : new ProbeRequest(
@@ -274,7 +294,8 @@ final class ManagedProcess implements Supervisor.Program {
         public boolean poll() {
             Refusal.unless(launch.orElseThrow().hasValidCredentials(), REFUSED, "it needs new credentials");
             // The polls stay frequent, since the credentials must not wait for a long interval.
-            if (ticker.since(checkedNanos).compareTo(spec.health().interval()) < 0) {
+            if (ticker.since(checkedNanos).compareTo(spec.health().interval()) < 0
+                    || launch.orElseThrow().isPaused()) {
                 return true;
             }
             Optional<String> failure = check();
@@ -296,7 +317,7 @@ final class ManagedProcess implements Supervisor.Program {
         synchronized @Nullable Double cpuPercent() {
             long now = ticker.nanos();
             if (cpuNanos < 0 || now - sampled >= CHECK_INTERVAL.toNanos()) {
-                long total = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                long total = Stream.concat(ProcessHandle.of(process.pid()).stream(), process.descendants())
                         .flatMap(each -> each.info().totalCpuDuration().stream())
                         .mapToLong(Duration::toNanos)
                         .sum();
@@ -317,7 +338,7 @@ final class ManagedProcess implements Supervisor.Program {
         @Override
         public void close() {
             enter(Phase.BACK_OFF);
-            process.toHandle().destroy();
+            DelegatedProcess.terminate(process);
             awaitExit();
         }
     }

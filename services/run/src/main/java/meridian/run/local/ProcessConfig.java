@@ -21,8 +21,15 @@ public record ProcessConfig(
         long logBytes,
         long memoryMax,
         int cpusMax,
+        Isolation isolation,
         String containerRuntime,
         List<String> containerOptions) {
+    public enum Isolation {
+        AUTO,
+        REQUIRED,
+        OFF
+    }
+
     private static final Kind<Integer> PORT = Kinds.number("a port from 1024", 1024, 65_535);
 
     public ProcessConfig {
@@ -65,10 +72,15 @@ public record ProcessConfig(
                 fields.value(
                         "cpus-max", Kinds.COUNT_OR_NONE, "0", "The sum of their `cpus`. 0: the machine's processors."),
                 fields.value(
+                        "isolation",
+                        Kind.oneOf(Isolation.class),
+                        "auto",
+                        "Gives the processes of applications their own network, process table and `/tmp`. Where that is not possible, `auto` runs builds in the node's sandbox, and `required` runs nothing."),
+                fields.value(
                         "container-runtime",
                         Kinds.TEXT,
                         "podman",
-                        "The program that runs the images of applications: podman or docker. The node's user runs it."),
+                        "The program of Podman, which runs the images of applications. The runner of the Debian package uses the one in its PATH."),
                 fields.values("container-options", Kinds.TEXT, "More options for its command `run`."));
     }
 }

@@ -13,7 +13,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Bytes;
-import meridian.base.Disk;
 import meridian.server.CertifiedKey;
 import meridian.server.JdkTls;
 import meridian.server.Refusal;
@@ -22,10 +21,16 @@ import meridian.server.Refusal;
  * The files with which an instance verifies the nodes. Many clients have no setting for a CA, so it is also added to those that the
  * instance's runtime trusts by default.
  */
-record TrustFiles(Path folder) {
-    /** @param authorities the nodes' CAs, in PEM */
-    static TrustFiles write(Path folder, Bytes authorities, Disk disk) {
-        TrustFiles files = new TrustFiles(folder);
+record TrustFiles(Path folder, Map<String, Bytes> contents) {
+    private static final String AUTHORITIES = "nodes-authority.crt";
+    private static final String BUNDLE = "all-authorities.crt";
+    private static final String KEY_STORE = "all-authorities.jks";
+
+    /**
+     * @param folder in which the instance will find them
+     * @param authorities the nodes' CAs, in PEM
+     */
+    static TrustFiles of(Path folder, Bytes authorities) {
         try {
             List<X509Certificate> all = new ArrayList<>(CertifiedKey.certificates(authorities));
             all.addAll(JdkTls.defaultAuthorities());
@@ -41,39 +46,29 @@ record TrustFiles(Path folder) {
             }
             ByteArrayOutputStream stored = new ByteArrayOutputStream();
             store.store(stored, new char[0]);
-            Map<Path, byte[]> contents = Map.of(
-                    files.authorities(),
-                    authorities.array(),
-                    files.bundle(),
-                    Bytes.utf8(pem.toString()).array(),
-                    files.keyStore(),
-                    stored.toByteArray());
-            disk.replace(contents);
-            // The instance may run as another user.
-            contents.keySet().forEach(disk::share);
-            return files;
+            return new TrustFiles(
+                    folder,
+                    Map.of(
+                            AUTHORITIES,
+                            authorities,
+                            BUNDLE,
+                            Bytes.utf8(pem.toString()),
+                            KEY_STORE,
+                            Bytes.wrap(stored.toByteArray())));
         } catch (GeneralSecurityException | IOException e) {
             throw new Refusal(REFUSED, "failed to write the CA certificates for the instance: " + e.getMessage(), e);
         }
     }
 
     Path authorities() {
-        return folder.resolve("nodes-authority.crt");
-    }
-
-    private Path bundle() {
-        return folder.resolve("all-authorities.crt");
-    }
-
-    private Path keyStore() {
-        return folder.resolve("all-authorities.jks");
+        return folder.resolve(AUTHORITIES);
     }
 
     /** Returns the variables for Java, for Node.js, and for Go and the users of OpenSSL. */
     Map<String, String> variables() {
         return Map.of(
-                "JDK_JAVA_OPTIONS", "-Djavax.net.ssl.trustStore=" + keyStore(),
+                "JDK_JAVA_OPTIONS", "-Djavax.net.ssl.trustStore=" + folder.resolve(KEY_STORE),
                 "NODE_EXTRA_CA_CERTS", authorities().toString(),
-                "SSL_CERT_FILE", bundle().toString());
+                "SSL_CERT_FILE", folder.resolve(BUNDLE).toString());
     }
 }

@@ -49,8 +49,15 @@ class FleetPlanTest {
     private static ProcessTemplate spec(String command) {
         ProcessSpec usual = Description.defaults(fields -> ProcessSpec.read(fields, ProcessSpec.Role.TARGET, 1));
         UpdateOrder order = command.startsWith("alone") ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST;
-        ProcessSpec spec =
-                new ProcessSpec(List.of(command), usual.env(), usual.health(), usual.limits(), usual.timeouts(), order);
+        ProcessSpec spec = new ProcessSpec(
+                List.of(command),
+                usual.env(),
+                usual.health(),
+                usual.limits(),
+                usual.timeouts(),
+                order,
+                usual.ports(),
+                usual.storage());
         return new PlainProcess(spec, "shop", null, "/");
     }
 

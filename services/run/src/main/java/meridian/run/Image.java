@@ -1,0 +1,12 @@
+package meridian.run;
+
+import java.util.List;
+
+/**
+ * What a container image says about itself. It is sent as JSON.
+ *
+ * @param reference always names this image
+ * @param ports the TCP ports of its {@code EXPOSE}, in ascending order
+ * @param volumes the paths of its {@code VOLUME}
+ */
+public record Image(String reference, List<Integer> ports, List<String> volumes) {}
