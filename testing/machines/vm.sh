@@ -14,6 +14,7 @@ create_root() (
   ln -s usr/{bin,sbin,lib,lib64} root/
   for package in apt/archives/*.deb; do unpack "$package"; done
   create_initrd "$(apt-cache depends "linux-image-cloud-$2" | awk '/Depends: linux-image/ { print $2 }')"
+  find kernel-files -type d -path '*/lib/modules' -prune -exec cp -a {} root/usr/lib/ \;
 
   cd root/etc
   cp ../usr/share/base-passwd/passwd.master passwd
