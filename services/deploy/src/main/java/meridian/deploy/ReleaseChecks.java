@@ -69,7 +69,7 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                         .ifPresent(gap -> problems.add(service.process().service() + " cannot publish ports: " + gap));
             }
         }
-        problems.addAll(volumeProblems(next));
+        problems.addAll(volumeProblems(current, next));
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }
@@ -81,6 +81,9 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                         .forEach(region -> runs.computeIfAbsent(region, _ -> new TreeMap<>())
                                 .put(new GroupName(application, name).toString(), job.process())));
         problems.addAll(parts.targets().problems(application, ReleaseChange.targets(application, next), runs, quota));
+        if (!problems.isEmpty() && next.origins().anyMatch(origin -> origin.image() != null)) {
+            isolationNotice(next).ifPresent(problems::add);
+        }
         String section = next.services().isEmpty() ? Programs.JOBS : Programs.SERVICES;
         InvalidConfigException.throwIfAny(problems.stream()
                 .distinct()
@@ -88,7 +91,7 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 .toList());
     }
 
-    private List<String> volumeProblems(Programs next) {
+    private List<String> volumeProblems(Programs current, Programs next) {
         List<String> problems = new ArrayList<>();
         Set<VolumeName> seen = new HashSet<>();
         next.services().forEach((name, service) -> {
@@ -97,6 +100,11 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                     problems.add(
                             "two services have the volume " + volume.name() + ", but only one instance can use it");
                 }
+                // The services of a release are not stopped in any order.
+                current.userOf(volume)
+                        .filter(user -> !user.getKey().equals(name))
+                        .ifPresent(user -> problems.add(user.getKey() + " has the volume " + volume.name()
+                                + ": first apply a file in which no service has it, which keeps its files"));
                 if (service.policy().max() > 1) {
                     problems.add(name + " has a volume, so it can have only one instance");
                 }
@@ -135,8 +143,8 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             process.volumes().forEach((volume, mount) -> {
                 ProcessSpec.Storage.Mount known =
                         old == null ? null : old.volumes().get(volume);
-                if (known == null || known.bytesMax() < mount.bytesMax()) {
-                    denials.add("Permission denied: adding or enlarging the volume " + volume.name()
+                if (known == null || !known.path().equals(mount.path()) || known.bytesMax() < mount.bytesMax()) {
+                    denials.add("Permission denied: adding, moving or enlarging the volume " + volume.name()
                             + " requires the root role.");
                 }
             });

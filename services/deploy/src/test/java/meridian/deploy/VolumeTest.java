@@ -101,6 +101,11 @@ class VolumeTest {
                     .contains("only one instance");
             assertThat(app.failToDeploy("", service("10MiB", "regions: [eu], update-order: start-first")))
                     .contains("must stop first");
+            assertThat(app.failToDeploy("", service("10MiB", "regions: [eu]").replace("web:", "site:")))
+                    .contains("web has the volume data: first apply a file in which no service has it");
+            assertThat(app.failToDeploy(
+                            "", service("10MiB", "regions: [eu]").replace("/data", "/proc/self/root/oldroot")))
+                    .contains("is in a folder of the system");
             assertThat(app.commands.fails(app.asRoot("member remove n1")))
                     .contains("No other node of its region can take the volume shop.data");
 
@@ -113,6 +118,13 @@ class VolumeTest {
                     "apply",
                     app.file(service("1TiB", "regions: [eu]")).toString());
             assertThat(deployer.err()).contains("enlarging the volume data requires the root role");
+            deployer.clear();
+            deployer.execute(
+                    app.cluster.home(),
+                    "apply",
+                    app.file(service("10MiB", "regions: [eu]").replace("/data", "/other"))
+                            .toString());
+            assertThat(deployer.err()).contains("the volume data requires the root role");
             assertThat(deployer.execute(app.cluster.home(), "app", "volume", "delete", "shop", "data", "--yes"))
                     .isNotZero();
         }
@@ -127,8 +139,26 @@ class VolumeTest {
             app.get("/fill?path=/data/large&bytes=40000000");
 
             app.commands.until("app logs shop", "exceeded the size of the volume data");
+            app.commands.until("app logs shop", "its files exceed the size of the volume data: raise that");
+            assertThat(app.commands.done("app logs shop")).containsOnlyOnce("-- started");
             app.deploy("", service("100MiB", ""));
             assertThat(app.get("/list?path=/data")).isEqualTo("ok large");
+        }
+    }
+
+    /** Their names take more memory than sort uses without a temporary file. */
+    @Test
+    @Tag("long")
+    void a_volume_with_many_files_is_in_the_backup(@TempDir Path backups) {
+        try (AppCluster app = new AppCluster("", backupsIn(backups), "eu")) {
+            app.deploy("", service("1GiB", "health: tcp"));
+            assertThat(app.get("/many?path=/data/many&count=50000")).isEqualTo("ok");
+
+            app.commands.done("backup now");
+
+            assertThat(app.commands.done("backup show " + backups))
+                    .contains("shop.data")
+                    .doesNotContain("NOT INCLUDED");
         }
     }
 

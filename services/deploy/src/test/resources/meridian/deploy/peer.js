@@ -23,6 +23,11 @@ const actions = {
   read: query => fs.readFileSync(query.get('path'), 'utf8'),
   write: query => fs.writeFileSync(query.get('path'), query.get('text')) ?? '',
   fill: query => fs.writeFileSync(query.get('path'), require('crypto').randomBytes(Number(query.get('bytes')))) ?? '',
+  many: query => {
+    fs.mkdirSync(query.get('path'));
+    for (let i = 0; i < query.get('count'); i++) fs.writeFileSync(`${query.get('path')}/${'n'.repeat(240)}${i}`, '');
+    return '';
+  },
   hash: query => require('crypto').hash('sha256', fs.readFileSync(query.get('path'))),
   // Keeps writing a number to one file, and then to a new one that replaces the last. At any instant they differ by one at most.
   count: query => {

@@ -41,6 +41,7 @@ final class SeccompFilter {
     private static final int X32_CALLS = 0x40000000;
     private static final int RLIMIT_LOCKS = 10;
     private static final int IOPRIO_WHO_PROCESS = 1;
+    private static final int AF_VSOCK = 40;
     private static final int IPPROTO_SCTP = 132;
     private static final int IPPROTO_MPTCP = 262;
     private static final int MSG_FASTOPEN = 0x20000000;
@@ -116,6 +117,8 @@ final class SeccompFilter {
         SeccompFilter filter = new SeccompFilter(isArm);
         filter.refuseOtherNumberings();
         filter.stop(Call.IO_URING_SETUP, REFUSE);
+        // It leads to the host of a virtual machine, past the firewall.
+        filter.refuseIf(Call.SOCKET, 0, IF_EQUAL, AF_VSOCK);
         // The kernel's keyrings belong to a user, in all namespaces.
         Stream.of(Call.ADD_KEY, Call.REQUEST_KEY, Call.KEYCTL).forEach(call -> filter.stop(call, UNKNOWN_CALL));
         filter.refuseAllocation();

@@ -43,6 +43,13 @@ public record Service(
                 return new Match(Objects.requireNonNullElse(parts.group(1), ""), parts.group(2));
             });
 
+    /** Links in these folders lead out of the instance while its volumes are mounted. */
+    private static final Pattern SYSTEM_OF_IMAGE = Pattern.compile("/(proc|sys|dev|run/meridian)(/.*)?");
+
+    /** A build also has the machine's own programs, read-only. */
+    private static final Pattern SYSTEM_OF_BUILD =
+            Pattern.compile("/(proc|sys|dev|run|usr|bin|sbin|lib|lib64|nix|etc)(/.*)?|/tmp");
+
     private record Match(String host, String path) {}
 
     /** Returns the service for each name and its subtree, which the reader of its keys does not know. */
@@ -69,6 +76,15 @@ public record Service(
                 program.image() != null || program.spec().storage().temporary().isEmpty(),
                 "temporary",
                 "temporary is for the volumes of an image; a build has $TMPDIR");
+        Pattern reserved = program.image() == null ? SYSTEM_OF_BUILD : SYSTEM_OF_IMAGE;
+        program.spec()
+                .storage()
+                .volumes()
+                .values()
+                .forEach(mount -> fields.check(
+                        !reserved.matcher(mount.path()).matches(),
+                        "volumes",
+                        "volumes: " + mount.path() + " is in a folder of the system; use a path such as /data"));
         List<String> before = Program.words(fields.values(
                 "before",
                 Kinds.TEXT,

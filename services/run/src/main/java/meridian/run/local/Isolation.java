@@ -59,6 +59,7 @@ final class Isolation {
     /** Creates the volumes that the process is the first to use. */
     void prepareVolumes() throws InterruptedException {
         agent.volumes.prepare(volumes.keySet());
+        volumes.forEach((name, mount) -> agent.volumes.requireRoom(name, mount.bytesMax()));
     }
 
     boolean isPaused() {
@@ -135,7 +136,10 @@ final class Isolation {
     }
 
     private void addLimits(RunnerRequest request, Confinement confinement) {
-        request.add("memory", image.isPresent() ? spec.limits().memoryBytes() : confinement.memoryBytes())
+        // Just below the limit of a cgroup, a process reads its own code again and again. So the node should end it
+        // first.
+        boolean isLimitedByPodman = image.isPresent() && !agent.runner.isPackaged();
+        request.add("memory", isLimitedByPodman ? spec.limits().memoryBytes() : confinement.memoryBytes())
                 .add("tasks", confinement.tasks())
                 .add("cpu-micros", Math.round(confinement.cpus() * CPU_PERIOD_MICROS));
         confinement.cgroups().forEach(file -> request.add("cgroup", file));

@@ -157,6 +157,15 @@ final class LocalVolumes implements Volumes, AutoCloseable {
         }
     }
 
+    /** Otherwise an instance that is killed for its files would write some more at each start. */
+    void requireRoom(VolumeName name, long bytesMax) {
+        Refusal.unless(
+                measured.getOrDefault(name, 0L) <= bytesMax || measure(name) <= bytesMax,
+                REFUSED,
+                "its files exceed the size of the volume " + name.name() + ": raise that");
+        Refusal.unless(files.spareBytes() >= 0, REFUSED, "the disk of its volume is nearly full");
+    }
+
     private Folder newFolder(VolumeName name) {
         return new Folder(name, node.environment().clock().unixMillis());
     }

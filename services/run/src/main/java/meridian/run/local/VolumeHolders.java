@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,16 +37,20 @@ final class VolumeHolders {
     /** The ids of the copies that each has. */
     private final Map<RunnerSession, Map<VolumeName, Long>> holders = new ConcurrentHashMap<>();
 
-    /** Is held while an instance is paused, so that no other starts meanwhile. */
-    private final ReentrantLock starting = new ReentrantLock();
+    /** An application's lock is held while one of its instances starts or is paused. */
+    private final Map<String, ReentrantLock> locks = new ConcurrentHashMap<>();
 
-    private volatile Optional<VolumeName> paused = Optional.empty();
+    private final Set<VolumeName> paused = ConcurrentHashMap.newKeySet();
 
     VolumeHolders(NodeContext node, Runner runner, VolumeRows rows) {
         this.node = node;
         this.runner = runner;
         this.rows = rows;
         renewals.complete(node.jobs().every("volume-leases", Jobs.UNTIL_TRIGGERED, this::renew));
+    }
+
+    private ReentrantLock lockOf(VolumeName name) {
+        return locks.computeIfAbsent(name.application(), _ -> new ReentrantLock());
     }
 
     Duration lease() {
@@ -57,6 +60,7 @@ final class VolumeHolders {
     /** Completes a request to run a process with its volumes, and sends it. */
     RunnerSession start(RunnerRequest request, Map<VolumeName, ProcessSpec.Storage.Mount> volumes)
             throws InterruptedException {
+        ReentrantLock starting = lockOf(volumes.keySet().iterator().next());
         starting.lockInterruptibly();
         try {
             Refusal.unless(catchUp(), UNAVAILABLE, "its node could not confirm that it has the volume");
@@ -120,6 +124,7 @@ final class VolumeHolders {
 
     /** Returns whether no instance has the volume, nor can start by an older row than the cluster has now. */
     boolean confirmRelease(VolumeName name) {
+        ReentrantLock starting = lockOf(name);
         if (!starting.tryLock()) {
             return false;
         }
@@ -131,12 +136,13 @@ final class VolumeHolders {
     }
 
     boolean isPaused(Set<VolumeName> names) {
-        return paused.filter(names::contains).isPresent();
+        return names.stream().anyMatch(paused::contains);
     }
 
     void pause(VolumeName name, VolumeFiles.Interruptible action) throws InterruptedException {
+        ReentrantLock starting = lockOf(name);
         starting.lockInterruptibly();
-        paused = Optional.of(name);
+        paused.add(name);
         Collection<RunnerSession> sessions = holders.entrySet().stream()
                 .filter(each -> each.getValue().containsKey(name))
                 .map(Map.Entry::getKey)
@@ -151,7 +157,7 @@ final class VolumeHolders {
             action.run();
         } finally {
             sessions.forEach(session -> session.send(new RunnerRequest("resume", "")));
-            paused = Optional.empty();
+            paused.remove(name);
             starting.unlock();
         }
     }
