@@ -22,7 +22,8 @@ final class DeployChecker {
     /** It ignores SIGTERM, as a careless migration would. Its arguments are its file, and its duration in tenths of a second. */
     static final String REPORTER = """
             trap '' TERM
-            for _ in $(seq "$2"); do echo "$INSTANCE $$ $(date +%s%3N)" >>"$1"; sleep 0.1; done
+            process=$$-$(date +%s%N) # In a namespace of its own, each has the same pid.
+            for _ in $(seq "$2"); do echo "$INSTANCE $process $(date +%s%3N)" >>"$1"; sleep 0.1; done
             ! grep -qs MIGRATION version
             """;
 
