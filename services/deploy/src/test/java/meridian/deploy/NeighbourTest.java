@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** One application attacks another. Each attack must succeed without isolation, or it would show nothing. */
 @Tag("node")
+@Tag("smoke")
 class NeighbourTest {
     private static final String ATTACKER = """
             name: evil

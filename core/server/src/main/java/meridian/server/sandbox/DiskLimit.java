@@ -36,6 +36,10 @@ public final class DiskLimit {
     private static final int STEPS_PER_MARGIN = 4;
 
     private static final Duration FOLDER_INTERVAL = Duration.ofSeconds(5);
+
+    /** Another program measures, which takes some processes. */
+    private static final Duration DELEGATED_INTERVAL = Duration.ofSeconds(20);
+
     private static final Duration CONTAINER_INTERVAL = Duration.ofMinutes(1);
     private static final Duration VOLUME_INTERVAL = Duration.ofMinutes(10);
 
@@ -100,7 +104,7 @@ public final class DiskLimit {
     public static DiskLimit ofDelegatedFolder(
             SharedLimit limit, DiskReserve reserve, LongSupplier size, boolean coversAllWrites) {
         return new DiskLimit(
-                limit, reserve, _ -> size.getAsLong(), FOLDER_INTERVAL, () -> size.getAsLong() > 0, coversAllWrites);
+                limit, reserve, _ -> size.getAsLong(), DELEGATED_INTERVAL, () -> size.getAsLong() > 0, coversAllWrites);
     }
 
     /** @param size returns the bytes that the container has written to its own file system */
