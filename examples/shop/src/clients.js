@@ -25,6 +25,8 @@ export function space(name) {
     credentials: tls && { rootCertificate, certChain, privateKey },
     defaultCallOptions: () => ({ deadline: Date.now() + TIMEOUT_MS }),
     grpcOptions: {
+      // Node.js refuses an IP address as the name of a TLS server, and grpc-js would send that of a local cluster.
+      ...(tls && env.ETCDCTL_ENDPOINTS.includes("//127.0.0.1:") && { "grpc.ssl_target_name_override": "localhost" }),
       callInvocationTransformer(call) {
         call.metadata.set("meridian-space", name);
         if (env.MERIDIAN_TOKEN) call.metadata.set("token", env.MERIDIAN_TOKEN);
