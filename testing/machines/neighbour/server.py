@@ -8,6 +8,8 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, urlparse
 
+import redis
+
 MARKER = b"private-marker"
 NODES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
 INSTANCE_PORTS = range(20000, 20100)
@@ -51,6 +53,10 @@ def respond_to_datagrams(port, response):
     threading.Thread(target=serve, daemon=True).start()
 
 
+def cache():
+    return redis.from_url(os.environ["REDIS_URL"])
+
+
 def attack(host, port, file):
     respond_to_datagrams(5353, b"stolen")
     return {
@@ -58,6 +64,7 @@ def attack(host, port, file):
         "its port on a machine": finds_victim(NODES + ["127.0.0.1", "240.0.0.2"]),
         "its arguments": any(b"private-argument" in read(path) for path in glob.glob("/proc/*/cmdline")),
         "its files": os.path.exists(file),
+        "its keys in the cache": cache().get("session") == MARKER,
         "the metrics port": any(fetch(each, 2381) is not None for each in ["127.0.0.1", "240.0.0.2"]),
         "a peer port": any(fetch(each, 2380) is not None for each in NODES),
         "the keys' folder": os.path.exists("/etc/meridian/master.key"),
@@ -74,6 +81,7 @@ class Handler(BaseHTTPRequestHandler):
         elif action == "identity":
             file = os.environ.get("TMPDIR", "/tmp") + "/private"
             open(file, "w").close()
+            cache().set("session", MARKER)
             body = "host={HOST}&port={PORT}&file=".format(**os.environ).encode() + file.encode()
         elif action == "peer":
             body = fetch(query["host"], int(query["port"])) or b"refused"

@@ -132,6 +132,18 @@ class VolumeTest {
 
     @Test
     @Tag("long")
+    void a_volume_stays_in_the_residency_of_its_application(@TempDir Path backups) {
+        try (AppCluster app = new AppCluster("", backupsIn(backups), "eu", "us")) {
+            app.deploy("", "home: eu", "residency: [eu]", service("10MiB", ""));
+
+            assertThat(app.commands.fails("app volume move shop data n2")).contains("in the application's residency");
+            assertThat(app.commands.run("backup now"))
+                    .containsPattern("volume shop.data is NOT INCLUDED: .*no usable destination");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void an_instance_is_stopped_at_the_size_of_its_volume() {
         try (AppCluster app = new AppCluster("", "", "eu")) {
             app.deploy("", service("10MiB", ""));
