@@ -97,7 +97,7 @@ final class Isolation {
                 : limit.max() + 1;
     }
 
-    Child start(Sandbox sandbox, Start start) throws IOException, InterruptedException {
+    Child start(Sandbox sandbox, Start start, Runnable confirm) throws IOException, InterruptedException {
         InstanceNetwork.Attachment attachment = agent.network.attach(peer, () -> agent.assignPort(sandbox));
         sandbox.onEnd(attachment::close);
         return sandbox.delegate(
@@ -108,6 +108,7 @@ final class Isolation {
                     addNetwork(request, attachment, settings);
                     addLimits(request, confinement);
                     addProgram(request, confinement, start);
+                    confirm.run();
                     RunnerSession started = volumes.isEmpty()
                             ? agent.runner.start(request.add("start"))
                             : agent.volumes.holders.start(request, volumes);

@@ -325,17 +325,20 @@ final class Launch {
      * Starts the process. Until {@link #started}, a crash of the node counts against it.
      *
      * @param lease see {@link ChildCommand#stoppingItsGroup}
+     * @param confirm runs last before the start, since the lease begins with that
      */
-    Child start(Optional<Duration> lease) throws IOException, InterruptedException {
+    Child start(Optional<Duration> lease, Runnable confirm) throws IOException, InterruptedException {
         start = agent.node.quarantine().begin(item, Quarantine.Scope.CLUSTER);
         Expansion expanded = Expansion.of(spec, assigned);
         Child started;
         if (isolation.isPresent()) {
             Isolation.Start request =
                     new Isolation.Start(withInherited(expanded), inputs.directory, inputs.clients.files(), lease);
-            started = isolation.get().start(sandbox, request);
+            started = isolation.get().start(sandbox, request, confirm);
         } else {
-            started = sandbox.start(builder(expanded, lease));
+            ProcessBuilder builder = builder(expanded, lease);
+            confirm.run();
+            started = sandbox.start(builder);
         }
         child = started;
         return started;

@@ -93,9 +93,12 @@ final class LocalExecution implements Execution, Supervisor.Program {
 
     @Override
     public Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
+        return launch.orElseThrow().start(Optional.of(lease), this::beginLease);
+    }
+
+    private void beginLease() {
         Refusal.unless(Poll.until(lease, this::isConfirmed), REFUSED, "its node could not confirm that it may start");
         renewed = ticker.nanos();
-        return launch.orElseThrow().start(Optional.of(lease));
     }
 
     private boolean isConfirmed() {

@@ -92,7 +92,7 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
-        return launch.orElseThrow().start(Optional.empty());
+        return launch.orElseThrow().start(Optional.empty(), () -> {});
     }
 
     @Override

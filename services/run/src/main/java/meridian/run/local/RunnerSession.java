@@ -47,7 +47,7 @@ final class RunnerSession extends DelegatedProcess {
 
     /** An interrupt of a writing thread would close the connection, and a stalled runner would block it. */
     private final Executor writer = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Tasks.virtualThreads("runner-requests"));
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Tasks.threads("runner-requests"));
 
     /**
      * @param endOfOutput tells the runner that no more is sent, which makes it stop the process
