@@ -26,12 +26,13 @@ public record Discovery(By by, String name) {
     }
 
     public Discovery {
-        if (by == By.DNS) {
-            DnsName.parse(name);
-        } else if (by == By.KUBERNETES) {
-            KubernetesResolver.Name.parse(name);
-        } else if (by == By.REGISTRY) {
-            var _ = Address.parse(name, 0);
+        switch (by) {
+            case DNS -> DnsName.parse(name);
+            case KUBERNETES -> KubernetesResolver.Name.parse(name);
+            case REGISTRY -> {
+                var _ = Address.parse(name, 0);
+            }
+            case STORE -> {}
         }
     }
 
