@@ -80,12 +80,17 @@ class ApplicationClientsTest {
 
     @Test
     void a_process_gets_the_settings_of_dubbo_and_of_tls_to_zookeeper() {
-        assertThat(commands.done("app run shop print --user root"))
+        String variables = commands.done("app run shop print --user root");
+        // It is the process's own address if the runner isolates it, and otherwise the node's.
+        String host = variables.replaceFirst("(?sm).*^HOST=(\\S+).*", "$1");
+
+        assertThat(host).matches("[0-9.]+");
+        assertThat(variables)
                 .containsPattern("DUBBO_REGISTRY_ADDRESS=zookeeper://\\S+:" + zooKeeperPort + "\n")
                 .contains("DUBBO_REGISTRY_GROUP=shop\n", "DUBBO_REGISTRY_USERNAME=app-shop\n")
                 .contains("DUBBO_REGISTRY_PASSWORD=***\n")
                 .containsPattern("JDK_JAVA_OPTIONS=.*trustStore=.* -Dzookeeper.client.secure=true")
-                .contains("SPRING_CLOUD_CONSUL_DISCOVERY_HOSTNAME=127.0.0.1\n");
+                .contains("SPRING_CLOUD_CONSUL_DISCOVERY_HOSTNAME=" + host + "\n");
     }
 
     @Test
