@@ -37,7 +37,7 @@ public final class DiskLimit {
 
     private static final Duration FOLDER_INTERVAL = Duration.ofSeconds(5);
 
-    /** Another program measures, which takes some processes. */
+    /** It is longer than FOLDER_INTERVAL, because the runner starts several processes for each measurement. */
     private static final Duration DELEGATED_INTERVAL = Duration.ofSeconds(20);
 
     private static final Duration CONTAINER_INTERVAL = Duration.ofMinutes(1);
