@@ -219,7 +219,7 @@ final class RunnerSession extends DelegatedProcess {
                 return next;
             }
 
-            /** It waits only for the first byte. */
+            // It waits only for the first byte.
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
                 if (length == 0) {
