@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.terminal.ClusterCommands;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +33,16 @@ class QuotaTest {
 
     @AfterEach
     void deleteApplication() {
-        app.cluster.setFreeDisk(0, 1);
+        freeTheDisk();
         commands.run("app delete shop --yes");
+    }
+
+    /** The node looks at its disk once a second, and drops the output of processes until it has. */
+    private void freeTheDisk() {
+        app.cluster.setFreeDisk(0, 1);
+        Await.until(
+                "the node to see the free space",
+                () -> !app.cluster.node(0).diskAlarm().wasNearReserve());
     }
 
     private String fails(String script) {
@@ -82,6 +91,10 @@ class QuotaTest {
         assertThat(app.cluster.node(0).diskAlarm().refusal()).isEmpty();
         assertThat(app.failToDeploy("one", "jobs: {job: {build: web, command: [id]}}"))
                 .contains("The disk of n1 is too full");
+
+        freeTheDisk();
+        start("echo again");
+        commands.until("app logs shop", "(?s)lines were dropped, because the disk was nearly full.*again");
     }
 
     @Test

@@ -60,6 +60,7 @@ final class InstanceLogs implements Logs, AutoCloseable {
     private final LineLog.Bounds bounds;
     private final Rpc<Query, String[]> tails;
     private final Map<String, LineLog<String>> open = new HashMap<>();
+    private final Map<String, Long> dropped = new HashMap<>();
     private final Semaphore reads = new Semaphore(SEARCHES_MAX, true);
     private final Semaphore searches = new Semaphore(SEARCHES_MAX, true);
     private boolean closed;
@@ -108,12 +109,21 @@ final class InstanceLogs implements Logs, AutoCloseable {
 
     /** Drops the line if the disk is nearly full: the instance must not block. */
     private synchronized void append(String target, String instance, String line) {
-        if (closed || node.diskAlarm().wasNearReserve()) {
+        if (closed) {
+            return;
+        }
+        if (node.diskAlarm().wasNearReserve()) {
+            dropped.merge(target, 1L, Long::sum);
             return;
         }
         try {
-            open.computeIfAbsent(target, this::open)
-                    .write(now() + " " + instance + " " + line.stripTrailing().replace("\t", "    "));
+            LineLog<String> log = open.computeIfAbsent(target, this::open);
+            String prefix = now() + " " + instance + " ";
+            Long missing = dropped.remove(target);
+            if (missing != null) {
+                log.write(prefix + "-- " + missing + " lines were dropped, because the disk was nearly full");
+            }
+            log.write(prefix + line.stripTrailing().replace("\t", "    "));
         } catch (UncheckedIOException e) {
             LOG.debug("Failed to open the log of {}", target, e);
         }
@@ -280,6 +290,7 @@ final class InstanceLogs implements Logs, AutoCloseable {
 
     @Override
     public synchronized void delete(Predicate<GroupName> unused) {
+        dropped.keySet().removeIf(target -> unused.test(GroupName.parse(target)));
         for (String target : targets()) {
             if (unused.test(GroupName.parse(target))) {
                 Optional.ofNullable(open.remove(target)).ifPresent(LineLog::close);
