@@ -55,6 +55,7 @@ final class Relay implements RequestHandler {
     private @Nullable Runnable held;
 
     private boolean hasSwitched;
+    private boolean isWebSocket;
     private boolean isCopied;
 
     Relay(Exchange exchange, Service service) {
@@ -245,6 +246,7 @@ final class Relay implements RequestHandler {
         requested.clear();
         exchange.setTimeout(config().timeouts().idle());
         hasSwitched = isUpgrade && response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS);
+        isWebSocket = hasSwitched && response.headers().contains(HttpHeaderNames.UPGRADE, "websocket", true);
         HopByHopHeaders.remove(response.headers(), hasSwitched);
         exchange.respond(response);
     }
@@ -304,6 +306,9 @@ final class Relay implements RequestHandler {
 
     void tunnel(UpstreamAttempt by, OriginSide origin) {
         exchange.client().flush();
+        if (isWebSocket) {
+            exchange.client().channel().pipeline().addLast(new WebSocketCloser());
+        }
         Tunnel.open(
                 exchange.client().channel(),
                 origin.channel(),

@@ -154,6 +154,22 @@ class ExchangeTest {
     }
 
     @Test
+    void a_websocket_whose_origin_ends_is_closed_with_going_away() throws Exception {
+        String upgrade = "Connection: upgrade\nUpgrade: WebSocket\n\n";
+        String text = "\u0081\u0002hi";
+        try (RawOrigin origin = new RawOrigin(gateway -> {
+                    gateway.hearHead();
+                    gateway.send("HTTP/1.1 101 Switching Protocols\n" + upgrade + text);
+                });
+                Gateway gateway = Gateways.to(origin.address());
+                Conversation client = Conversation.with(gateway.address("web").getPort())) {
+            client.send("GET / HTTP/1.1\nHost: a\n" + upgrade);
+            assertThat(client.hearHead()).startsWith("HTTP/1.1 101 ");
+            assertThat(client.hearRest()).isEqualTo(text + "\u0088\u0002\u0003\u00e9");
+        }
+    }
+
+    @Test
     void a_request_whose_origin_dies_is_retried_on_another() throws Exception {
         try (RawOrigin broken = new RawOrigin(Conversation::hearHead);
                 RawOrigin origin = new RawOrigin(ExchangeTest::echo);
