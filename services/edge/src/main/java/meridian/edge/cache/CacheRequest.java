@@ -47,6 +47,9 @@ public record CacheRequest(CacheKey key, Audience audience) {
         // The Host header as the origin gets it: its port and spelling may appear in the response.
         String context = (request.client().secure() ? "https://" : "http://") + headers.get(HttpHeaderNames.HOST, "")
                 + " " + destination;
+        if (!request.target().original().equals(request.path())) {
+            context += " " + request.target().original();
+        }
         List<CharSequence> overrides = OVERRIDES.findIn(headers);
         if (!overrides.isEmpty()) {
             context += overrides.stream()
@@ -62,6 +65,7 @@ public record CacheRequest(CacheKey key, Audience audience) {
     /** The URL as in keys and purges. */
     public static String url(Target target) {
         String host = target.host();
-        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host) + target.uri();
+        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host)
+                + target.normalized().uri();
     }
 }

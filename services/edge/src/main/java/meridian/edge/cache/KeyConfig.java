@@ -45,7 +45,7 @@ public record KeyConfig(List<String> parameters, List<String> ignoredParameters,
         String kept = Stream.of(target.query().get().split("&", -1))
                 .filter(this::keeps)
                 .collect(Collectors.joining("&"));
-        return new Target(target.host(), target.path(), Optional.of(kept).filter(query -> !query.isEmpty()));
+        return target.withQuery(Optional.of(kept).filter(query -> !query.isEmpty()));
     }
 
     private boolean keeps(String parameter) {

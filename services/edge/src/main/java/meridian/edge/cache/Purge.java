@@ -78,7 +78,7 @@ public record Purge(Set<String> urls, Set<String> prefixes, Set<String> tags, bo
                 soft);
     }
 
-    /** As a gateway would normalize it, with either setting for slashes. */
+    /** As a gateway would normalize it, with any setting for slashes. */
     static Stream<String> spellings(String url) {
         String absolute = url.matches("(?i)https?://.*") ? url : "http://" + url;
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, escaped(absolute));
@@ -87,11 +87,9 @@ public record Purge(Set<String> urls, Set<String> prefixes, Set<String> tags, bo
             if (kept.host().isEmpty() || kept.host().contains("*")) {
                 throw new IllegalArgumentException("it needs a host, as in example.org/path");
             }
-            return kept.path().matches(".*(\\\\|%5C).*")
-                    ? Stream.of(CacheRequest.url(kept))
-                    : Stream.of(kept, Target.of(request, "", Slashes.MERGE))
-                            .map(CacheRequest::url)
-                            .distinct();
+            return Stream.of(kept, Target.of(request, "", Slashes.ORIGINAL))
+                    .map(CacheRequest::url)
+                    .distinct();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'" + url + "' is not a valid URL: " + e.getMessage() + ".", e);
         }

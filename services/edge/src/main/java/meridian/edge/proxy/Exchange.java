@@ -27,6 +27,7 @@ import meridian.edge.proxy.RequestHandler.Upstream;
 import meridian.edge.request.LoginCookies;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.edge.request.Target;
 import meridian.edge.route.Action;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.Service;
@@ -46,6 +47,9 @@ final class Exchange {
             Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The permission could not be checked.");
 
     private static final Reply FAILED = Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The request failed.");
+    private static final Reply AMBIGUOUS =
+            RequestRules.bad("the path can also be read as one of another route, which has a guard");
+
     private static final long NO_END = Long.MIN_VALUE;
     private static final Duration LOGIN_CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -62,7 +66,7 @@ final class Exchange {
     private final ClientSide client;
     private final LoopContext loop;
     private final ConfigSnapshot snapshot;
-    private final Request request;
+    private Request request;
     private final RequestBody body;
     private final Deadline deadline;
     private @Nullable Deadline loginCheck;
@@ -198,6 +202,12 @@ final class Exchange {
             reply(Reply.of(HttpResponseStatus.NOT_FOUND, "No route matches " + request.host() + request.path() + "."));
             return;
         }
+        Optional<Target> target = snapshot.router().targetOn(found.route(), request);
+        if (target.isEmpty()) {
+            reply(AMBIGUOUS);
+            return;
+        }
+        request = request.with(target.get());
         if (span == null
                 && snapshot.telemetry().isPresent()
                 && found.route().service().isPresent()) {

@@ -122,7 +122,7 @@ sealed interface HopMessage {
         out.u64(open.id).varint(open.window).text(open.route).text(open.service);
         Request request = open.request;
         out.text(request.host())
-                .text(request.path())
+                .text(request.target().original())
                 .list(request.target().query().stream().toList(), out::text);
         HeaderCodec.write(out.text(request.method().name()), request.headers());
         Client client = request.client();

@@ -85,8 +85,8 @@ public record HttpConfig(
                 fields.value(
                         "slashes",
                         Kind.oneOf(Slashes.class),
-                        "merge",
-                        "Whether repeated and escaped (%2F) slashes in a path are merged, for routes and origins alike. If they are kept, do not guard paths whose origin merges them."),
+                        "original",
+                        "How repeated and escaped (%2F) slashes in a path are treated. With original, routes see them merged, and origins get them unchanged. With merge, origins get them merged too. With keep, neither does: then do not guard paths whose origin merges them."),
                 fields.value(
                         "path-parameters",
                         Kinds.YES_OR_NO,

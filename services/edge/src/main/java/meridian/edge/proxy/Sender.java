@@ -25,7 +25,7 @@ record Sender(Client client, String listener, LoopContext loop, ClientMemory.Acc
                         head,
                         head.headers().get(HttpHeaderNames.HOST, ""),
                         snapshot.http().slashes());
-                if (!snapshot.http().pathParameters() && target.path().indexOf(';') >= 0) {
+                if (!snapshot.http().pathParameters() && target.original().indexOf(';') >= 0) {
                     throw new IllegalArgumentException("the path has parameters, which are not allowed");
                 }
             } catch (IllegalArgumentException e) {

@@ -2,26 +2,36 @@ package meridian.edge.request;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * The normalized request target, used for both routing and forwarding, so that gateway and origin see the same.
+ * The target of a request.
  *
  * @param host lowercase and without port; empty if the request has none
- * @param path without dot segments or unnecessary escapes
+ * @param path the normal form, which routes and guards see: without dot segments or unnecessary escapes
  * @param query the raw query, or empty if there is none
+ * @param original the spelling of the path that an origin gets
  */
-public record Target(String host, String path, Optional<String> query) {
+public record Target(String host, String path, Optional<String> query, String original) {
     /** For a malformed request. */
     public static final Target NONE = new Target("", "", Optional.empty());
 
     private static final String SCHEME_END = "://";
     private static final Pattern SEVERAL_SLASHES = Pattern.compile("//+");
+    private static final Pattern AUTHORITY = Pattern.compile("^//+[^/]*/?");
     private static final int ESCAPE_LENGTH = 3;
     private static final int HEX = 16;
     private static final int ASCII_END = 0x80;
+
+    public Target(String host, String path, Optional<String> query) {
+        this(host, path, query, path);
+    }
 
     /** @throws IllegalArgumentException if the target is invalid */
     public static Target of(HttpRequest request, String authority, Slashes slashes) {
@@ -60,7 +70,56 @@ public record Target(String host, String path, Optional<String> query) {
         int question = uri.indexOf('?');
         String path = question < 0 ? uri : uri.substring(0, question);
         Optional<String> query = question < 0 ? Optional.empty() : Optional.of(uri.substring(question + 1));
-        return new Target(host, normal(path, slashes), query);
+        String normal = normal(path, slashes);
+        // Clients resolve dot segments themselves, so no application depends on getting them.
+        boolean isPassedOn = slashes == Slashes.ORIGINAL && !hasDotSegments(unescaped(path, Slashes.KEEP));
+        return new Target(host, normal, query, isPassedOn ? path : normal);
+    }
+
+    /** Returns this target with the normal form of its path for origins too. */
+    public Target normalized() {
+        return withPath(path);
+    }
+
+    /** Returns this target with one path for routes and origins. */
+    public Target withPath(String other) {
+        return new Target(host, other, query);
+    }
+
+    public Target withQuery(Optional<String> other) {
+        return new Target(host, path, other, original);
+    }
+
+    /**
+     * Returns the paths that servers may take the original for. They differ in whether they decode escaped slashes, take
+     * a backslash for a slash, take {@code //host} for a host, merge slashes and resolve dot segments.
+     */
+    public Set<String> readings() {
+        Set<String> readings = new HashSet<>(Set.of(unescaped(original, Slashes.KEEP)));
+        List<UnaryOperator<String>> steps = List.of(
+                each -> each.replace("%2F", "/"),
+                each -> each.replace('\\', '/'),
+                each -> each.replace("%5C", "/"),
+                each -> AUTHORITY.matcher(each).replaceFirst("/"),
+                each -> SEVERAL_SLASHES.matcher(each).replaceAll("/"),
+                Target::withoutDots,
+                each -> SEVERAL_SLASHES.matcher(each).replaceAll("/"));
+        for (UnaryOperator<String> step : steps) {
+            readings.addAll(readings.stream().map(step).toList());
+        }
+        return readings;
+    }
+
+    /**
+     * Returns this target as a source of parts for another path. It has the original's slashes, unless they hide dot
+     * segments, which could lead out of that path.
+     */
+    public Target withOriginalSlashes() {
+        if (original.equals(path)) {
+            return this;
+        }
+        boolean hidesDots = hasDotSegments(unescaped(original, Slashes.MERGE).replace('\\', '/'));
+        return hidesDots ? normalized() : withPath(unescaped(original, Slashes.KEEP));
     }
 
     /**
@@ -89,7 +148,7 @@ public record Target(String host, String path, Optional<String> query) {
 
     /** The form that is sent to an origin. */
     public String uri() {
-        return query.isEmpty() ? path : path + "?" + query.get();
+        return query.isEmpty() ? original : original + "?" + query.get();
     }
 
     private static String hostOf(String authority) {
@@ -102,18 +161,26 @@ public record Target(String host, String path, Optional<String> query) {
     }
 
     private static String normal(String path, Slashes slashes) {
-        String plain = path.indexOf('%') < 0 ? path : unescaped(path, slashes);
-        if (slashes == Slashes.MERGE) {
-            if (plain.indexOf('\\') >= 0) {
-                throw new IllegalArgumentException("the path has a backslash in it");
-            }
+        String plain = unescaped(path, slashes);
+        if (slashes == Slashes.MERGE && plain.indexOf('\\') >= 0) {
+            throw new IllegalArgumentException("the path has a backslash in it");
+        }
+        if (slashes != Slashes.KEEP) {
+            plain = plain.replace('\\', '/');
             plain = plain.contains("//") ? SEVERAL_SLASHES.matcher(plain).replaceAll("/") : plain;
         }
         return plain.contains("/.") ? withoutDots(plain) : plain;
     }
 
+    private static boolean hasDotSegments(String path) {
+        return path.contains("/.") && !withoutDots(path).equals(path);
+    }
+
     /** Decodes only unreserved characters (RFC 3986, 6.2.2.2), and slashes if they are merged. */
     private static String unescaped(String path, Slashes slashes) {
+        if (path.indexOf('%') < 0) {
+            return path;
+        }
         StringBuilder plain = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
             char character = path.charAt(i);
@@ -122,7 +189,7 @@ public record Target(String host, String path, Optional<String> query) {
                 continue;
             }
             int escaped = escaped(path, i);
-            if (isUnreserved(escaped) || (slashes == Slashes.MERGE && isSlash(escaped))) {
+            if (isUnreserved(escaped) || (slashes != Slashes.KEEP && isSlash(escaped))) {
                 plain.append((char) escaped);
             } else {
                 plain.append(path.substring(i, i + ESCAPE_LENGTH).toUpperCase(Locale.ROOT));

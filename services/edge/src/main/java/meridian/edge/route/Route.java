@@ -68,6 +68,15 @@ public final class Route {
         return service;
     }
 
+    /** Returns a target with the spelling of its path that this route's destination needs. */
+    Target targetFor(Target target) {
+        return switch (config.destination()) {
+            case Services _ when config.rewrite().isEmpty() -> target;
+            case Services _, Redirect _ -> target.withOriginalSlashes();
+            case Destination.Subject _, Fixed _, Folder _ -> target.normalized();
+        };
+    }
+
     /** Estimates the memory that its rewrite and its headers add to a request. */
     public long addedBytes(Request request) {
         return templateBytes
@@ -172,7 +181,7 @@ public final class Route {
     }
 
     /**
-     * The normalized path and query for the origin.
+     * The path and query for the origin.
      *
      * @throws IllegalArgumentException if the rewrite yields an invalid path; it is a bad request then
      */
@@ -184,7 +193,11 @@ public final class Route {
         if (config.rewrite().isEmpty() || !request.path().startsWith("/")) {
             return request.target();
         }
-        return request.target().at(config.rewrite().get().fill(request, match(), request.headers()));
+        Template rewrite = config.rewrite().get();
+        String uri = rewrite.fill(request, match(), request.headers());
+        // Some servers take what follows two slashes for a host.
+        return request.target()
+                .at(rewrite.text().startsWith("//") ? uri : SLASHES.matcher(uri).replaceFirst("/"));
     }
 
     /** @param toOrigin already with the gateway's own headers, such as X-Request-Id */

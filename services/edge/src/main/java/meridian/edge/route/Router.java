@@ -13,6 +13,7 @@ import meridian.base.Disk;
 import meridian.base.Randomness;
 import meridian.component.ObjectSource;
 import meridian.edge.request.Request;
+import meridian.edge.request.Target;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the route of a request. Shared by all event loops. */
@@ -83,6 +84,31 @@ public final class Router {
             }
         }
         return found == null ? null : found.route();
+    }
+
+    /**
+     * Returns the target with which a request follows its route. It keeps the original path if that has the same route,
+     * however the origin reads it.
+     *
+     * @return empty if the origin may read it as a path that the guard of another route protects
+     */
+    public Optional<Target> targetOn(Route route, Request request) {
+        Target target = request.target();
+        if (target.original().equals(target.path())) {
+            return Optional.of(target);
+        }
+        // Some servers route before they decode anything.
+        boolean isUnambiguous = route.equals(find(request.with(target.withPath(target.original()))));
+        for (String reading : target.readings()) {
+            Route other = find(request.with(target.withPath(reading)));
+            if (!route.equals(other)) {
+                if (other != null && other.config().guard().isPresent()) {
+                    return Optional.empty();
+                }
+                isUnambiguous = false;
+            }
+        }
+        return Optional.of(isUnambiguous ? route.targetFor(target) : target.normalized());
     }
 
     private static PathTree.@Nullable Place find(

@@ -49,6 +49,9 @@ class IsolationTest extends WithCachingGateway {
             /a                   | X-Forwarded-Protocol: ssl
             /a                   | SCRIPT_NAME: /evil
             /a                   | X-Host: evil
+            /private/..%2Fa      | X: y
+            //a                  | X: y
+            /%61                 | X: y
             /a                   | Authorization: Bearer mine
             /a                   | If-Match: "x"
             """)
@@ -63,9 +66,6 @@ class IsolationTest extends WithCachingGateway {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             /private/../a        | X: y
-            /private/..%2Fa      | X: y
-            //a                  | X: y
-            /%61                 | X: y
             /a?utm_source=x;cb=y | X: y
             http://site/a        | Host: evil
             /a                   | X-Forwarded-Host: evil

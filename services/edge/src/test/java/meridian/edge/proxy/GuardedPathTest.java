@@ -70,6 +70,8 @@ class GuardedPathTest {
                 "/x/..%2fadmin/secret.txt",
                 "/x/%2e%2e%2fadmin/secret.txt",
                 "/x//../admin/secret.txt",
+                "/x/..%5Cadmin/secret.txt",
+                "/%61dmin/secret.txt",
                 "http://a//admin/secret.txt"
             })
     void another_spelling_of_the_path_does_not_bypass_the_guard(String path) throws IOException {
@@ -79,10 +81,39 @@ class GuardedPathTest {
         }
     }
 
-    @Test
-    void the_origin_gets_the_path_by_which_the_request_was_routed() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"/a%2fb//c?d=%2F/", "/wiki/a%5Cb", "/%7Eanna", "/files/..%2Fa", "/r/https://example.org/"})
+    void the_origin_gets_the_path_as_the_client_has_sent_it(String path) throws IOException {
         try (Origin origin = telling();
                 Gateway gateway = gateway(origin, "")) {
+            assertThat(respond(gateway, get(path, ""))).endsWith("\n" + path + " for null");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/admin/..%2Fa",
+                "/admin/%2e%2e%5Ca",
+                "/admin%2F..%2Fa",
+                "//admin/..%2fa",
+                "//x/admin/a",
+                "/\\x/admin/a",
+                "/x\\..\\\\admin\\\\..\\a"
+            })
+    void a_path_that_the_origin_may_read_as_a_guarded_one_is_refused(String path) throws IOException {
+        try (Origin origin = telling();
+                Gateway gateway = gateway(origin, "")) {
+            assertThat(respond(gateway, get(path, "")))
+                    .startsWith("HTTP/1.1 400 ")
+                    .contains("has a guard");
+        }
+    }
+
+    @Test
+    void with_merged_slashes_the_origin_gets_the_path_by_which_the_request_was_routed() throws IOException {
+        try (Origin origin = telling();
+                Gateway gateway = gateway(origin, "slashes: merge")) {
             assertThat(respond(gateway, get("/a%2Fb//c?d=%2F/", ""))).endsWith("/a/b/c?d=%2F/ for null");
             assertThat(respond(gateway, get("/a%5Cb", ""))).startsWith("HTTP/1.1 400 ");
         }
@@ -94,6 +125,14 @@ class GuardedPathTest {
                 Gateway gateway = gateway(origin, "slashes: keep, path-parameters: false")) {
             assertThat(respond(gateway, get("/a%2Fb//c", ""))).endsWith("/a%2Fb//c for null");
             assertThat(respond(gateway, get("/admin;x/secret.txt", ""))).startsWith("HTTP/1.1 400 ");
+        }
+    }
+
+    @Test
+    void a_parameter_is_refused_although_the_normal_form_lacks_it() throws IOException {
+        try (Origin origin = telling();
+                Gateway gateway = gateway(origin, "path-parameters: false")) {
+            assertThat(respond(gateway, get("/admin;%2F..%2Fx/secret.txt", ""))).startsWith("HTTP/1.1 400 ");
         }
     }
 

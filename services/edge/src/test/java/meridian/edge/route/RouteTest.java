@@ -9,12 +9,15 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.edge.request.Slashes;
+import meridian.edge.request.Target;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +30,7 @@ class RouteTest {
         "/api/*, /v2/{rest}, /api/a/b?c=d, /v2/a/b?c=d",
         "/api/*, /v2/{rest}, /api, /v2/",
         "/api/*, /{rest}, /api/, /",
+        "/api/*, /{rest}, /api//host/admin, /host/admin",
         "/users/{id}/{what}, /{what}/of/{id}?fresh, /users/7/posts?c=d, /posts/of/7?fresh",
         "~/(?<area>[a-z]+)-([0-9]+)(/.*)?, /{2}/{area}{3}, /north-7/x, /7/north/x",
         "~/(?<area>[a-z]+)-([0-9]+)(/.*)?, /{2}/{area}{3}, /north-7, /7/north",
@@ -38,6 +42,31 @@ class RouteTest {
         Route route =
                 route("- {match: {path: \"%s\"}, rewrite: \"%s\", service: api}".formatted(path, rewrite), request);
         assertThat(route.uri(request)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/api/%61%2fb//c, /v2/a%2Fb//c",
+        "/api/a/..%2Fb, /v2/b",
+        "/api%2Fa%2Fb, /v2/a/b",
+        "/..%2Fa, /site/a",
+        "/..%5Ca, /site/a",
+        "/plain/%61%2fb, /plain/%61%2fb",
+        "/%70lain/a%2Fb, /plain/a/b",
+        "//plain/a, /plain/a"
+    })
+    void the_original_slashes_are_forwarded_unless_they_can_lead_out_of_the_route(String uri, String expected) {
+        Router router = Routes.router("""
+                - {match: {path: /api/*}, rewrite: "/v2/{rest}", service: api}
+                - {match: {path: /plain/*}, service: api}
+                - {match: {path: /*}, rewrite: "/site/{rest}", service: api}
+                """);
+        Request request = get(uri);
+        request = request.with(Target.of(request.message(), "example.org", Slashes.ORIGINAL));
+        Route route = Objects.requireNonNull(router.find(request));
+
+        assertThat(route.uri(request.with(router.targetOn(route, request).orElseThrow())))
+                .isEqualTo(expected);
     }
 
     @Test
