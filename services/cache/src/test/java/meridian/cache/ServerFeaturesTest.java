@@ -87,6 +87,17 @@ class ServerFeaturesTest {
     }
 
     @Test
+    void a_key_that_was_read_before_the_switch_to_broadcasts_is_not_reported() {
+        other.request("hello", "3");
+        other.request("client", "tracking", "on");
+        other.request("get", "old");
+        other.request("client", "tracking", "off");
+        other.request("client", "tracking", "on", "bcast", "prefix", "a");
+        run("mset old 1 a1 1");
+        assertThat(other.read()).asString().isEqualTo("[$invalidate, [$a1]]");
+    }
+
+    @Test
     void monitoring_tools_get_the_last_save_and_the_memory() {
         run("set k v");
         assertThat(run("lastsave"))

@@ -131,7 +131,8 @@ final class ClientTracking {
 
     void report(Client client, byte[] key, @Nullable Client by) {
         Tracking tracking = client.tracking();
-        if (tracking != null && !(tracking.noLoop() && client == by)) {
+        // A client that has switched to broadcasts may still be a reader in the table.
+        if (tracking != null && !tracking.broadcast() && !(tracking.noLoop() && client == by)) {
             push(client, List.of(key));
         }
     }
