@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.command.Remote;
 
@@ -25,6 +26,15 @@ public interface ClientProtocol {
 
     /** Returns the environment variables that its clients usually read. */
     Map<String, String> variables(Target target);
+
+    /**
+     * Returns the variables that select a user's resources, such as its only database. An instance's own ones take precedence.
+     *
+     * @param permissions those of the user's roles
+     */
+    default Map<String, String> selection(List<Permission> permissions) {
+        return Map.of();
+    }
 
     /** Returns the properties with which Spring Boot connects to it. */
     default Map<String, String> springProperties(Target target) {

@@ -3,12 +3,16 @@ package meridian.postgres;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import meridian.access.Permission;
 import meridian.api.ResourceKind;
 import meridian.base.Address;
 import meridian.base.Formats;
@@ -121,7 +125,38 @@ public final class PostgresComponent implements Component<PostgresConfig> {
 
         @Override
         public Map<String, String> variables(ClientProtocol.Target target) {
-            return LibpqVariables.of(target);
+            Map<String, String> variables = new LinkedHashMap<>(LibpqVariables.of(target));
+            String database = databaseOf(target);
+            // Programs that have a database of their own would use the URL, so one without a database gets none.
+            if (!database.isEmpty()) {
+                variables.put(LibpqVariables.DATABASE, database);
+                variables.put(LibpqVariables.URL, LibpqVariables.url(target, database));
+            }
+            return variables;
+        }
+
+        private static String databaseOf(ClientProtocol.Target target) {
+            return target.instance()
+                    .map(instance -> instance.variables().get(LibpqVariables.DATABASE))
+                    .orElse("");
+        }
+
+        @Override
+        public Map<String, String> selection(List<Permission> permissions) {
+            List<String> databases = permissions.stream()
+                    .filter(each -> each.kind().equals(DatabaseKind.KIND.permission())
+                            && each.end().isEmpty())
+                    .map(each -> each.name().toUtf8())
+                    .distinct()
+                    .toList();
+            return databases.size() == 1 ? Map.of(LibpqVariables.DATABASE, databases.getFirst()) : Map.of();
+        }
+
+        @Override
+        public Set<String> credentialVariables() {
+            Set<String> names = new HashSet<>(ClientProtocol.super.credentialVariables());
+            names.add(LibpqVariables.URL);
+            return names;
         }
 
         @Override
@@ -138,10 +173,8 @@ public final class PostgresComponent implements Component<PostgresConfig> {
         /** JDBC ignores {@code PGDATABASE}, so the URL repeats it. A URL without a database leads to the user's only one. */
         private static String jdbcUrl(ClientProtocol.Target target) {
             String hosts = target.addresses().stream().map(Address::toString).collect(Collectors.joining(","));
-            String database = target.instance()
-                    .map(instance -> instance.variables().get("PGDATABASE"))
-                    .orElse("");
-            String url = "jdbc:postgresql://" + hosts + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
+            String url =
+                    "jdbc:postgresql://" + hosts + "/" + URLEncoder.encode(databaseOf(target), StandardCharsets.UTF_8);
             if (target.tls().isEmpty()) {
                 return url;
             }

@@ -1,5 +1,7 @@
 package meridian.postgres.command;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +13,30 @@ public final class LibpqVariables {
     /** The role of all clients while access control is off. */
     public static final String DEFAULT_USER = Login.OPEN.role();
 
+    public static final String DATABASE = "PGDATABASE";
+
+    /** Libpq does not read it, but most frameworks do. */
+    public static final String URL = "DATABASE_URL";
+
     private LibpqVariables() {}
+
+    public static String url(ClientProtocol.Target target, String database) {
+        String credentials = target.login()
+                .map(login -> escaped(login.user()) + ":" + escaped(login.token()))
+                .orElse(DEFAULT_USER);
+        String url = "postgresql://" + credentials + "@" + target.addresses().getFirst() + "/" + escaped(database);
+        if (target.tls().isEmpty()) {
+            return url;
+        }
+        return url + "?sslmode=verify-full&sslrootcert="
+                + escaped(target.tls().get().authorities().toString());
+    }
+
+    private static String escaped(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%2F", "/");
+    }
 
     public static Map<String, String> of(ClientProtocol.Target target) {
         Map<String, String> variables = new LinkedHashMap<>();

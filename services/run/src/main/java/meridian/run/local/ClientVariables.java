@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
+import meridian.access.Permission;
 import meridian.api.Releases;
 import meridian.base.Address;
 import meridian.base.Bytes;
@@ -71,7 +72,13 @@ final class ClientVariables {
         if (ports.stream().anyMatch(NodeReport.Port::tls)) {
             authorities = Optional.of(authoritiesFile());
         }
-        ClientProtocol.Instance instance = new ClientProtocol.Instance(host, known, authorities);
+        Map<String, String> selected = new HashMap<>();
+        List<Permission> permissions = permissionsOf(user);
+        for (Component<?> component : report.components()) {
+            component.protocol().ifPresent(protocol -> selected.putAll(protocol.selection(permissions)));
+        }
+        selected.putAll(known);
+        ClientProtocol.Instance instance = new ClientProtocol.Instance(host, selected, authorities);
         Optional<TrustFiles> trust = authorities.map(file ->
                 TrustFiles.of(folder, Bytes.wrap(node.environment().disk().read(file))));
         trust.ifPresent(files -> variables.putAll(files.variables()));
@@ -94,6 +101,15 @@ final class ClientVariables {
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         return new Result(variables, trust.map(TrustFiles::contents).orElse(Map.of()));
+    }
+
+    private List<Permission> permissionsOf(String user) {
+        Access access = node.access().state();
+        return access.user(user).stream()
+                .flatMap(found -> found.roles().stream())
+                .flatMap(role -> access.role(role).stream())
+                .flatMap(role -> role.permissions().stream())
+                .toList();
     }
 
     /** Adds it to the variable that the command {@code java} reads. An option on its command line takes precedence. */
