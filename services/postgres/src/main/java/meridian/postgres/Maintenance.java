@@ -29,6 +29,7 @@ import meridian.postgres.server.Roles;
 import meridian.postgres.server.Server;
 import meridian.postgres.server.SqlSession;
 import meridian.server.Refusal;
+import meridian.store.log.FeatureLevel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,10 +127,11 @@ final class Maintenance implements AutoCloseable {
             LOG.debug("Failed to check the passwords of database {}; retrying", first.name(), e);
         }
         Access access = node.access().state();
-        List<?> version = List.of(database.topology().epoch(), access.revision(), fingerprint);
+        boolean allowsOwner = node.group().featureLevel() >= FeatureLevel.DATABASE_OWNERS;
+        List<?> version = List.of(database.topology().epoch(), access.revision(), fingerprint, allowsOwner);
         if (!version.equals(reconciled)) {
             try (SqlSession sql = data.session("postgres", Server.QUERY_TIMEOUT)) {
-                new Roles(sql, data.password()).reconcile(access, database.name());
+                new Roles(sql, data.password()).reconcile(access, database.name(), allowsOwner);
             }
             reconciled = version;
         }

@@ -31,6 +31,9 @@ public final class FeatureLevel {
     /** Adds the private caches of applications, in the same release. */
     public static final int PRIVATE_CACHES = KAFKA_RECOVERY;
 
+    /** Adds the owners and the extensions of databases, in the same release. */
+    public static final int DATABASE_OWNERS = KAFKA_RECOVERY;
+
     /** The newest level that this version supports. */
     public static final int NEWEST = KAFKA_RECOVERY;
 

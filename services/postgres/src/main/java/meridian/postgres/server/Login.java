@@ -6,6 +6,7 @@ import meridian.access.Access;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
+import meridian.api.Releases;
 import meridian.base.Bytes;
 
 /** A role in PostgreSQL, and the rights that it has to have. */
@@ -56,6 +57,12 @@ public record Login(String role, Rights rights) {
                         .filter(login -> login.rights != Rights.NONE && login.hasValidName())
                         .toList()
                 : List.of(OPEN, ROOT);
+    }
+
+    /** Returns whether it is an admin that programs use, which expect to own what they create. */
+    boolean mayOwn() {
+        return equals(OPEN)
+                || (rights == Rights.ADMIN && Releases.applicationOf(role).isPresent());
     }
 
     /** Returns whether this is one of the logins that the database needs. */

@@ -1,6 +1,7 @@
 package meridian.postgres.server;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,12 @@ import meridian.access.Access;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.Password;
 
-/** Keeps a role for each user with rights on the database. A role's comment names the rights that it was given. */
+/**
+ * Keeps a role for each user with rights on the database. A role's comment names the rights that it was given.
+ *
+ * <p>Each admin must be able to alter what another has created, but PostgreSQL has no mutual membership. So all admins act as one role.
+ * That is the role of the application's user, for which it is then an ordinary one. Without an application it is {@link #OWNER}.
+ */
 public final class Roles {
     public static final String AGENT = "meridian_agent";
 
@@ -89,15 +95,31 @@ public final class Roles {
             DELETE FROM pg_authid WHERE rolname IN
               ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', 'pg_read_all_data', 'pg_write_all_data')""";
 
-    /** Ends the memberships through which a role is an admin, also those that an admin has granted in SQL. */
-    private static final String REVOKE_ADMIN = """
-            DO $$ DECLARE m record; BEGIN
-              FOR m IN SELECT * FROM pg_auth_members WHERE member = current_setting('meridian.role')::regrole
-                  AND pg_has_role(roleid, 'meridian_owner', 'MEMBER') LOOP
+    /** Ends the memberships that meet a condition, whoever has granted them. The variable {@code this} is the role in the setting meridian.role. */
+    private static final String REVOKE_MEMBERSHIPS = """
+            DO $$ DECLARE m record; this regrole := current_setting('meridian.role')::regrole; BEGIN
+              FOR m IN SELECT * FROM pg_auth_members WHERE CONDITION LOOP
                 EXECUTE format('REVOKE %s FROM %s%s CASCADE', m.roleid::regrole, m.member::regrole,
                     CASE WHEN current_setting('server_version_num')::int >= 160000 THEN ' GRANTED BY ' || m.grantor::regrole END);
               END LOOP;
             END $$""";
+
+    /** Ends the memberships through which a role is an admin or has a former owner's objects. */
+    private static final String REVOKE_ADMIN = REVOKE_MEMBERSHIPS.replace(
+            "CONDITION",
+            "member = this AND (pg_has_role(roleid, 'meridian_owner', 'MEMBER') OR roleid::regrole::text ^@ '" + DELETED
+                    + "')");
+
+    private static final String REVOKE_FROM_MEMBERS = REVOKE_MEMBERSHIPS.replace("CONDITION", "roleid = this");
+
+    /** Whoever creates a role in SQL may be its member, so that the role could not become a member of theirs. */
+    private static final String REVOKE_FROM_ADMINS = REVOKE_MEMBERSHIPS.replace(
+            "CONDITION", "roleid = this AND pg_has_role(member, 'meridian_owner', 'MEMBER')");
+
+    private static final String EXISTING = """
+            SELECT rolname, oid, shobj_description(oid, 'pg_authid'), rolcanlogin, rolsuper,
+              (SELECT substr(setting, 6) FROM unnest(rolconfig) setting WHERE setting ^@ 'role=')
+            FROM pg_roles""";
 
     /** The statements that each database needs. They run in both templates, since an admin can copy either. */
     static final List<String> SETUP_TEMPLATE = List.of(RESTRICT_FUNCTIONS, GRANT_NEW_OBJECTS, RESTRICT_DROP_OWNED);
@@ -218,28 +240,33 @@ public final class Roles {
     /**
      * A role that is no longer needed loses its rights. It is not dropped, since it may own objects. That of a deleted user is renamed, so
      * that a new user of the name inherits nothing.
+     *
+     * @param allowsOwner false while a node of version 1.0.0 may become the primary, which would not hand over an owner's objects
      */
-    public void reconcile(Access access, String database) {
-        Map<String, Existing> roles = sql
-                .rows("SELECT rolname, oid, shobj_description(oid, 'pg_authid'), rolcanlogin, rolsuper FROM pg_roles")
-                .stream()
+    public void reconcile(Access access, String database, boolean allowsOwner) {
+        Map<String, Existing> roles = sql.rows(EXISTING).stream()
                 .collect(Collectors.toMap(
                         List::getFirst,
                         row -> new Existing(
                                 row.get(1),
                                 row.get(2),
                                 row.get(3).equals("t"),
-                                row.get(4).equals("t"))));
-        Map<String, Login.Rights> wanted = new TreeMap<>();
+                                row.get(4).equals("t"),
+                                row.get(5))));
+        List<Login> logins = Login.all(access, database);
+        String owner = allowsOwner ? ownerAmong(logins, roles) : OWNER;
+        // The owner comes first, since the other admins become its members.
+        Map<String, Login.Rights> wanted = new TreeMap<>(
+                Comparator.comparing((String role) -> !role.equals(owner)).thenComparing(Comparator.naturalOrder()));
         roles.entrySet().stream()
                 .filter(each -> each.getValue().comment.startsWith(COMMENT))
                 .forEach(each -> wanted.put(each.getKey(), Login.Rights.NONE));
-        Login.all(access, database).forEach(login -> wanted.put(login.role(), login.rights()));
+        logins.forEach(login -> wanted.put(login.role(), login.rights()));
         // A user can keep their own role locked with a prepared transaction, which must not delay the others.
         List<String> errors = new ArrayList<>();
         wanted.forEach((role, rights) -> {
             try {
-                reconcileRole(access, role, rights, Optional.ofNullable(roles.get(role)));
+                reconcileRole(access, new Login(role, rights), owner, Optional.ofNullable(roles.get(role)));
             } catch (PostgresException e) {
                 errors.add("role " + role + ": " + e.getMessage());
             }
@@ -249,24 +276,59 @@ public final class Roles {
         }
     }
 
-    private record Existing(String oid, String comment, boolean canLogIn, boolean isSuperuser) {
-        boolean has(Login.Rights rights) {
+    /** Returns the role as which the admins act. An owner stays one for as long as it may. */
+    private static String ownerAmong(List<Login> logins, Map<String, Existing> roles) {
+        List<String> candidates =
+                logins.stream().filter(Login::mayOwn).map(Login::role).toList();
+        for (String role : candidates) {
+            Existing existing = roles.get(role);
+            if (existing != null && existing.isAdmin() && existing.actsAs.isEmpty()) {
+                return role;
+            }
+        }
+        return candidates.isEmpty() ? OWNER : candidates.getFirst();
+    }
+
+    /** @param actsAs the role that its sessions have; empty for itself */
+    private record Existing(String oid, String comment, boolean canLogIn, boolean isSuperuser, String actsAs) {
+        boolean has(Login login, String owner) {
+            Login.Rights rights = login.rights();
             return comment.equals(COMMENT + rights)
                     && canLogIn == (rights != Login.Rights.NONE)
-                    && isSuperuser == (rights == Login.Rights.SUPERUSER);
+                    && isSuperuser == (rights == Login.Rights.SUPERUSER)
+                    && (rights != Login.Rights.ADMIN
+                            || actsAs.equals(login.role().equals(owner) ? "" : owner));
+        }
+
+        boolean isAdmin() {
+            return comment.equals(COMMENT + Login.Rights.ADMIN);
         }
     }
 
-    private void reconcileRole(Access access, String role, Login.Rights rights, Optional<Existing> existing) {
+    private void reconcileRole(Access access, Login login, String owner, Optional<Existing> existing) {
+        String role = login.role();
+        Login.Rights rights = login.rights();
         String name = SqlSession.identifier(role);
-        String create = "CREATE ROLE " + name + ";" + grant(name, rights);
+        String create = "CREATE ROLE " + name + ";" + grant(login, owner);
         if (existing.isEmpty()) {
             sql.rows(create);
             return;
         }
-        String retire =
-                grant(name, Login.Rights.NONE) + "; ALTER ROLE " + name + " RENAME TO " + DELETED + existing.get().oid;
-        if (rights == Login.Rights.SUPERUSER && !existing.get().isSuperuser) {
+        String retire = grant(new Login(role, Login.Rights.NONE), owner) + "; ALTER ROLE " + name + " RENAME TO "
+                + DELETED + existing.get().oid;
+        if (existing.get().isAdmin() && rights != Login.Rights.ADMIN && new Login(role, Login.Rights.ADMIN).mayOwn()) {
+            // The user must not keep its objects, and the admins must not lose them. Unlike REASSIGN OWNED, this locks
+            // none.
+            String former = DELETED + existing.get().oid;
+            sql.rows(String.join(
+                    ";",
+                    retire,
+                    "SET LOCAL meridian.role = " + former,
+                    REVOKE_FROM_MEMBERS,
+                    "GRANT " + READERS + ", " + WRITERS + " TO " + former,
+                    "GRANT " + former + " TO " + OWNER,
+                    rights == Login.Rights.NONE ? "" : create));
+        } else if (rights == Login.Rights.SUPERUSER && !existing.get().isSuperuser) {
             // An admin may be a member of the old role, or have given it a function that runs with its rights.
             sql.rows(retire + ";" + create);
         } else if (rights == Login.Rights.NONE
@@ -274,22 +336,30 @@ public final class Roles {
                 && !role.equals(Login.OPEN.role())
                 && !role.startsWith("meridian_")) {
             sql.rows(retire);
-        } else if (!existing.get().has(rights)) {
-            sql.rows(grant(name, rights));
+        } else if (!existing.get().has(login, owner)) {
+            sql.rows(grant(login, owner));
         }
     }
 
-    private String grant(String role, Login.Rights rights) {
+    private String grant(Login login, String owner) {
+        String role = SqlSession.identifier(login.role());
+        Login.Rights rights = login.rights();
         String alter = "ALTER ROLE " + role;
         String granted = switch (rights) {
             case NONE -> alter + " NOLOGIN";
             case READ -> "GRANT " + READERS + " TO " + role;
             case WRITE -> "GRANT " + WRITERS + " TO " + role;
             case READ_WRITE -> "GRANT " + READERS + ", " + WRITERS + " TO " + role;
-            // All admins create their objects as the owner, so that each can alter them.
-            case ADMIN ->
-                "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER + ";" + alter
-                        + " REPLICATION CREATEDB CREATEROLE";
+            case ADMIN -> {
+                // The other admins are members of the owner on purpose.
+                String admin = (login.role().equals(owner) ? "" : REVOKE_FROM_ADMINS + ";") + "GRANT " + OWNER + " TO "
+                        + role + ";" + alter + " REPLICATION CREATEDB CREATEROLE";
+                yield login.role().equals(owner)
+                        ? admin
+                        : admin
+                                + ";GRANT %s TO %s;%s SET role = %1$s"
+                                        .formatted(SqlSession.identifier(owner), role, alter);
+            }
             case SUPERUSER -> alter + " SUPERUSER";
         };
         return String.join(
