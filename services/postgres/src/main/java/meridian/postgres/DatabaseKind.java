@@ -17,6 +17,7 @@ import meridian.base.Amount;
 import meridian.cluster.VoterPlacement;
 import meridian.paxos.Content;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.server.Login;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -34,7 +35,8 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
             @Nullable Integer major,
             Map<String, String> parameters,
             String backupEvery,
-            @Nullable String retention) {}
+            @Nullable String retention,
+            @Nullable List<String> extensions) {}
 
     private DatabaseKind() {
         super("databases", "database", Login.KIND, SqlApi.Details.class);
@@ -65,13 +67,18 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
                 "retention",
                 Kinds.PERIOD_OR_NONE,
                 "How far back it can be restored. 0d turns backups off, and deletes them (default: 7d, and then unchanged).");
+        List<String> extensions = fields.values(
+                "extensions",
+                PostgresConfig.EXTENSION,
+                "Extensions that are created in it, such as postgis or vector.");
         return new Settings(
                 placement.home(),
                 placement.survival().word(),
                 major.orElse(null),
                 parameters,
                 Amount.written(interval),
-                retention.map(Amount::written).orElse(null));
+                retention.map(Amount::written).orElse(null),
+                extensions.isEmpty() ? null : extensions.stream().distinct().toList());
     }
 
     @Override

@@ -63,7 +63,8 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 database.major(),
                 spec.parameters(),
                 Amount.written(Duration.ofMillis(spec.backupIntervalMillis())),
-                Amount.written(Duration.ofMillis(spec.retentionMillis())));
+                Amount.written(Duration.ofMillis(spec.retentionMillis())),
+                spec.extensions());
     }
 
     @Override
@@ -124,9 +125,11 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 major.orElse(null),
                 wanted.parameters(),
                 wanted.backupEvery(),
-                retention);
+                retention,
+                wanted.extensions());
     }
 
+    /** It has no extensions, which are stored only once they exist. */
     private static Spec spec(DatabaseKind.Settings settings, Survival survival, Map<String, String> parameters) {
         return new Spec(
                 settings.home(),
@@ -134,7 +137,8 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 parameters,
                 Amount.duration(settings.backupEvery()).toMillis(),
                 Amount.duration(Objects.requireNonNull(settings.retention(), "set by complete"))
-                        .toMillis());
+                        .toMillis(),
+                null);
     }
 
     @Override
@@ -169,7 +173,14 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                                 .allMatch(known -> catalog.backups(known.id()).isEmpty()),
                 BUSY,
                 "The old backups are still being deleted: try again.");
-        var _ = old.map(known -> changed(known, change)).orElseGet(() -> plan(change));
+        Database next = old.map(known -> changed(known, change)).orElseGet(() -> plan(change));
+        List<String> extensions = change.wanted().extensions();
+        boolean isAsBefore = old.isPresent()
+                && old.get().nodes().equals(next.nodes())
+                && Objects.equals(old.get().spec().extensions(), extensions);
+        if (extensions != null && !isAsBefore) {
+            host.peers().extensions.requireAvailable(next, extensions);
+        }
     }
 
     private Database plan(Change<DatabaseKind.Settings> change) {
@@ -187,7 +198,8 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         Survival survival = wanted.survive().equals(settings(old).survive())
                 ? old.spec().survival()
                 : Survival.parse(wanted.survive());
-        Spec spec = spec(wanted, survival, wanted.parameters());
+        Spec spec = spec(wanted, survival, wanted.parameters())
+                .withExtensions(old.spec().extensions());
         List<String> nodes = old.nodes();
         if (!spec.placement().equals(old.spec().placement())
                 || !change.residency()
@@ -211,14 +223,28 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         return next;
     }
 
-    /** Only a replica can check parameters, so a new database with some is deleted again if its first replica fails. */
     @Override
     public void apply(Request request, Change<DatabaseKind.Settings> change) {
         String name = change.name();
         if (change.current().isPresent()) {
             catalog.update(name, database -> changed(database, change));
+        } else {
+            create(change);
+        }
+        List<String> extensions = change.wanted().extensions();
+        if (Objects.equals(extensions, catalog.require(name).spec().extensions())) {
             return;
         }
+        if (extensions != null) {
+            Poll.until(START_TIMEOUT, () -> Provisioning.hasStarted(provisioning.health(name)));
+            host.peers().extensions.create(catalog.require(name), extensions);
+        }
+        catalog.update(name, database -> database.with(database.spec().withExtensions(extensions), database.nodes()));
+    }
+
+    /** Only a replica can check parameters, so a new database with some is deleted again if its first replica fails. */
+    private void create(Change<DatabaseKind.Settings> change) {
+        String name = change.name();
         catalog.create(plan(change), host.config().databasesMax());
 
         if (!change.wanted().parameters().isEmpty()) {

@@ -40,6 +40,7 @@ final class Peers {
             SELECT schemaname || '.' || s.relname, greatest(n_live_tup, reltuples::bigint, 0) FROM pg_stat_user_tables s JOIN pg_class c ON c.oid = relid
             ORDER BY 2 DESC, 1 LIMIT 100""";
 
+    final Extensions extensions;
     private final Cluster cluster;
     private final Rpc<Boolean, Statuses> statuses;
     private final Rpc<Boolean, Integer[]> versions;
@@ -68,6 +69,7 @@ final class Peers {
 
     Peers(Cluster cluster, Instances local) {
         this.cluster = cluster;
+        this.extensions = new Extensions(cluster, local);
         this.statuses = serve("status", Boolean.class, Statuses.class, _ -> new Statuses(local.statuses()));
         this.versions = serve(
                 "versions",

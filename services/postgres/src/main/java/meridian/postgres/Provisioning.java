@@ -63,7 +63,8 @@ record Provisioning(Instances host) implements Frontend.Servers {
                         residency.restricts() ? Survival.NODE : usual().survival(),
                         spec.parameters(),
                         spec.backupIntervalMillis(),
-                        spec.retentionMillis());
+                        spec.retentionMillis(),
+                        spec.extensions());
     }
 
     private Spec usual() {
@@ -215,7 +216,8 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 Survival.parse(survive),
                 defaults.parameters(),
                 defaults.backupIntervalMillis(),
-                host.node().services().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
+                host.node().services().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0,
+                defaults.extensions());
         Map.Entry<Integer, Set<NodeId>> version = version(wanted)
                 .orElseThrow(() -> new Refusal(
                         REFUSED,

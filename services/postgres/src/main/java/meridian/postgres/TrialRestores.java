@@ -114,7 +114,13 @@ record TrialRestores(Instances host, Database database, DataDirectory data) {
         Map<String, String> parameters = new TreeMap<>(spec.parameters());
         parameters.put("shared_buffers", "128MB");
         return database.with(
-                new Spec(spec.home(), spec.survival(), parameters, spec.backupIntervalMillis(), spec.retentionMillis()),
+                new Spec(
+                        spec.home(),
+                        spec.survival(),
+                        parameters,
+                        spec.backupIntervalMillis(),
+                        spec.retentionMillis(),
+                        spec.extensions()),
                 database.nodes());
     }
 }

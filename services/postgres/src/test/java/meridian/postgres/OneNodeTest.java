@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -19,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.component.Buckets;
 import meridian.postgres.catalog.Password;
 import meridian.postgres.server.Messages;
@@ -52,8 +56,8 @@ class OneNodeTest {
             "SELECT pg_read_file('PG_VERSION')");
 
     @AutoClose
-    private final Databases shop =
-            new Databases(TestCluster.ofSize(1).settings("access: {hashing-waiting-max: 4}"), "");
+    private final Databases shop = new Databases(
+            TestCluster.ofSize(1).settings("access: {hashing-waiting-max: 4}"), "extensions: [earthdistance]");
 
     private final ClusterCommands commands = shop.commands;
 
@@ -343,6 +347,25 @@ class OneNodeTest {
         grant("read");
 
         assertThatThrownBy(() -> as("anna", "SET ROLE meridian_owner")).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void an_extension_that_needs_a_superuser_is_created_if_the_operator_allows_it() {
+        Path file = shop.cluster.home().resolve("maps.yaml");
+        UnaryOperator<String> applying = extensions -> {
+            String text = "{name: maps, databases: {maps: {extensions: [" + extensions + "]}}}";
+            Machine.disk().replace(file, Bytes.utf8(text).array());
+            return "apply " + file + " --user root";
+        };
+
+        assertThat(commands.fails(applying.apply("file_fdw"))).contains("file_fdw is not in postgres.extensions");
+        assertThat(commands.fails(applying.apply("absent"))).contains("has no extension absent");
+        commands.done(applying.apply("citext"));
+        commands.done(applying.apply("citext, earthdistance"));
+
+        assertThat(Databases.query(shop.port(0), "maps", "root", "SELECT earth() > 0 AND 'a'::citext = 'A'"))
+                .isEqualTo("t");
+        commands.done("sql delete maps --yes --user root");
     }
 
     @Test

@@ -9,6 +9,7 @@ import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
+import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /** The section {@code postgres}. */
@@ -27,8 +28,12 @@ public record PostgresConfig(
         Duration verifyEvery,
         Duration restoreTestEvery,
         List<Integer> outboundPorts,
+        List<String> extensions,
         boolean createOnConnect) {
     public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, 2, true);
+
+    public static final Kind<String> EXTENSION =
+            Kinds.matching("[a-z][a-z0-9_-]{0,62}", "the name of an extension, such as postgis", "postgis");
 
     public static PostgresConfig read(Fields fields) {
         return new PostgresConfig(
@@ -101,6 +106,11 @@ public record PostgresConfig(
                         Kinds.number("a port", 1, 65_535),
                         "5432",
                         "The TCP ports to which a database may connect, for foreign tables and subscriptions."),
+                fields.values(
+                        "extensions",
+                        EXTENSION,
+                        "postgis, vector",
+                        "The extensions that a database's admins may have created, although PostgreSQL reserves them for superusers."),
                 fields.value(
                         "create-on-connect",
                         Kinds.YES_OR_NO,

@@ -1,29 +1,34 @@
 package meridian.postgres.catalog;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a user can set for a database.
  *
  * @param parameters of PostgreSQL
  * @param retentionMillis how far back it can be restored; 0 for no backups
+ * @param extensions those that the node has created in it; null for none
  */
 public record Spec(
         String home,
         Survival survival,
         Map<String, String> parameters,
         long backupIntervalMillis,
-        long retentionMillis) {
+        long retentionMillis,
+        @Nullable List<String> extensions) {
     public static Spec usual(String home, Survival survival) {
         return new Spec(
                 home,
                 survival,
                 Map.of(),
                 Duration.ofDays(1).toMillis(),
-                Duration.ofDays(7).toMillis());
+                Duration.ofDays(7).toMillis(),
+                null);
     }
 
     public VoterPlacement placement() {
@@ -31,6 +36,10 @@ public record Spec(
     }
 
     public Spec withHome(String region) {
-        return new Spec(region, survival, parameters, backupIntervalMillis, retentionMillis);
+        return new Spec(region, survival, parameters, backupIntervalMillis, retentionMillis, extensions);
+    }
+
+    public Spec withExtensions(@Nullable List<String> names) {
+        return new Spec(home, survival, parameters, backupIntervalMillis, retentionMillis, names);
     }
 }

@@ -2,10 +2,12 @@ package meridian.postgres.server;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 
 /** The programs of one major version of PostgreSQL. */
@@ -30,10 +32,24 @@ public record Installation(int major, Path folder) {
 
     /** Returns whether it has a library that some systems put into a separate package. */
     boolean hasLibrary(String name, Disk disk) {
-        Path root =
-                disk.withoutLinks(folder.resolve("postgres")).resolve("../..").normalize();
+        Path root = root(disk);
         return Stream.of("lib", "lib/postgresql", "lib64/pgsql")
                 .anyMatch(each -> disk.exists(root.resolve(each).resolve(name + ".so")));
+    }
+
+    /** Returns the file that describes an extension, if that is installed. */
+    public Optional<String> controlFile(String extension, Disk disk) {
+        Path root = root(disk);
+        return Stream.of("share", "share/postgresql", "/usr/share/postgresql/" + major)
+                .filter(each -> !each.startsWith("/") || root.startsWith("/usr/lib/postgresql"))
+                .map(each -> root.resolve(each).resolve("extension/" + extension + ".control"))
+                .filter(disk::exists)
+                .findFirst()
+                .map(file -> Bytes.wrap(disk.read(file)).toUtf8());
+    }
+
+    private Path root(Disk disk) {
+        return disk.withoutLinks(folder.resolve("postgres")).resolve("../..").normalize();
     }
 
     private static Stream<Path> usualFolders() {
