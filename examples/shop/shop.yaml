@@ -47,6 +47,7 @@ services:
     memory: 384MiB
     secrets: [INVOICE_KEY]
     health: none
+    watch: 5s                      # it shows quickly whether it works; the default for a worker is 20s
 
 jobs:
   report:

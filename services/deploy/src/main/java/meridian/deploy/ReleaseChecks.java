@@ -64,6 +64,11 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             attempt(
                     problems,
                     () -> runtime.requireNoCredentials(service.process().withCommand(service.before())));
+            if (service.process().spec().health().hasCommand()) {
+                isolationGap(service.regions())
+                        .ifPresent(gap ->
+                                problems.add(service.process().service() + " cannot have a health-command: " + gap));
+            }
             if (!service.process().spec().ports().published().isEmpty()) {
                 isolationGap(service.regions())
                         .ifPresent(gap -> problems.add(service.process().service() + " cannot publish ports: " + gap));

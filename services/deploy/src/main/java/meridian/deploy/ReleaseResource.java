@@ -107,7 +107,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         String sections = change.wanted().text();
         Map<String, Image> images = new HashMap<>();
         parts.credentials().noteDeployment(request, application);
-        Programs pinned = declared.withProcesses((name, process) -> pinned(name, process, images, progress));
+        Programs pinned = declared.withProcesses((name, process) -> pinned(name, declared.services().containsKey(name), process, images, progress));
         declared.services()
                 .forEach((name, service) -> service.process()
                         .image()
@@ -175,7 +175,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     }
 
     private ReleaseProcess pinned(
-            String name, ReleaseProcess process, Map<String, Image> images, Consumer<String> progress) {
+            String name, boolean isService, ReleaseProcess process, Map<String, Image> images, Consumer<String> progress) {
         String tag = process.origin().image();
         if (tag == null) {
             return process;
@@ -185,7 +185,11 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
             return parts.runtime().pinImage(tag);
         });
         ProcessSpec spec = process.spec();
-        if (spec.listens() && parts.node().group().featureLevel() >= FeatureLevel.NEW_PROCESS_KEYS) {
+        boolean isUpgraded = parts.node().group().featureLevel() >= FeatureLevel.NEW_PROCESS_KEYS;
+        if (isService && isUpgraded) {
+            spec = spec.orCheckOf(image);
+        }
+        if (spec.listens() && isUpgraded) {
             ProcessSpec.Ports ports = spec.ports().orThoseOf(image);
             if (spec.ports().main() == 0 && image.ports().size() > 1) {
                 progress.accept("The image of " + name + " exposes several ports. It gets requests on " + ports.main()

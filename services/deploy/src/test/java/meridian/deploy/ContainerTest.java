@@ -77,6 +77,23 @@ class ContainerTest {
     }
 
     @Test
+    void the_health_check_of_an_image_runs_in_its_container(@TempDir Path image) throws IOException {
+        createImage(image, "one");
+        shell("""
+                cd %s && printf '%%s\\n' 'FROM localhost/meridian-test:1' 'HEALTHCHECK CMD ["sh", "-c", "busybox pidof busybox && test $STATE = well"]' >Containerfile &&
+                podman build --format docker --tag localhost/meridian-test:3 .
+                """.formatted(image));
+        String service =
+                "services: {web: {image: 'localhost/meridian-test:3', memory: 64MiB, watch: 0s, stop-timeout: 1s, %s}}";
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            app.deploy("", service.formatted("env: {STATE: well}"));
+            assertThat(app.failToDeploy("", service.formatted("env: {STATE: ill}, start-timeout: 5s")))
+                    .contains("its health command has exited with code 1");
+            app.deploy("", service.formatted("env: {STATE: ill}, health-command: none"));
+        }
+    }
+
+    @Test
     void a_container_that_fills_its_file_system_is_killed(@TempDir Path image) throws IOException {
         createImage(image, "one");
 

@@ -8,5 +8,6 @@ import java.util.List;
  * @param reference always names this image
  * @param ports the TCP ports of its {@code EXPOSE}, in ascending order
  * @param volumes the paths of its {@code VOLUME}
+ * @param check the command of its {@code HEALTHCHECK}; empty for none
  */
-public record Image(String reference, List<Integer> ports, List<String> volumes) {}
+public record Image(String reference, List<Integer> ports, List<String> volumes, List<String> check) {}

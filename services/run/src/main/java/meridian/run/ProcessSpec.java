@@ -130,35 +130,55 @@ public record ProcessSpec(
 
     /**
      * @param check a path, {@code tcp} or {@code none}
+     * @param command must succeed too; empty for none. With {@link #NO_COMMAND} the check of its image is not used either
      * @param interval between the checks of an instance that has started
      */
-    public record Health(String check, Duration interval) {
+    public record Health(String check, List<String> command, Duration interval) {
+        private static final List<String> NO_COMMAND = List.of("none");
+
         /** The default, and the minimum. */
         private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+        /** A command costs far more than a connection. */
+        private static final Duration INTERVAL_OF_COMMAND = Duration.ofSeconds(10);
+
+        private static final Health NONE = new Health("none", List.of(), INTERVAL);
 
         private static final Kind<String> CHECK =
                 Kinds.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
 
         private static Health read(Fields fields, Role role) {
             if (role == Role.JOB) {
-                return new Health("none", INTERVAL);
+                return NONE;
             }
             String check = fields.value(
                     "health",
                     CHECK,
                     "tcp",
                     "The health check. With none an instance needs no port, and is not registered.");
-            Duration interval = INTERVAL;
-            if (role == Role.SERVICE) {
-                interval = fields.value("health-interval", Kinds.PERIOD, "1s", "The time between its health checks.");
-                fields.check(
-                        interval.compareTo(INTERVAL) >= 0, "health-interval", "health-interval must be at least 1s");
-                fields.check(
-                        interval.equals(INTERVAL) || !check.equals("none"),
-                        "health-interval",
-                        "health-interval has no effect with health: none");
+            if (role == Role.TARGET) {
+                return new Health(check, List.of(), INTERVAL);
             }
-            return new Health(check, interval.truncatedTo(ChronoUnit.MILLIS));
+            List<String> command = words(fields.values(
+                    "health-command",
+                    Kinds.TEXT,
+                    "A command that must succeed in a healthy instance. Default: its image's; none turns that off."));
+            boolean hasCommand = !command.isEmpty() && !command.equals(NO_COMMAND);
+            Duration interval = fields.optional(
+                            "health-interval",
+                            Kinds.PERIOD,
+                            "The time between its health checks. Default: 1s, or 10s with a command.")
+                    .orElse(hasCommand ? INTERVAL_OF_COMMAND : INTERVAL);
+            fields.check(interval.compareTo(INTERVAL) >= 0, "health-interval", "health-interval must be at least 1s");
+            fields.check(
+                    interval.equals(INTERVAL) || hasCommand || !check.equals("none"),
+                    "health-interval",
+                    "health-interval has no effect with health: none");
+            return new Health(check, command, interval.truncatedTo(ChronoUnit.MILLIS));
+        }
+
+        public boolean hasCommand() {
+            return !command.isEmpty() && !command.equals(NO_COMMAND);
         }
 
         public boolean isHttp() {
@@ -338,6 +358,13 @@ public record ProcessSpec(
                 storage);
     }
 
+    /** A single text with a space is a line for a shell. */
+    public static List<String> words(List<String> command) {
+        return command.size() == 1 && command.getFirst().matches("(?s).*\\s.*")
+                ? List.of("sh", "-c", command.getFirst())
+                : command;
+    }
+
     public ProcessSpec withCommand(List<String> other) {
         return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage);
     }
@@ -345,7 +372,17 @@ public record ProcessSpec(
     /** Returns it for a run, such as a service's release command. That has no port and no volumes. */
     public ProcessSpec forRun() {
         return new ProcessSpec(
-                command, env, new Health("none", health.interval), limits, timeouts, updateOrder, ports, Storage.NONE);
+                command, env, Health.NONE, limits, timeouts, updateOrder, ports, Storage.NONE);
+    }
+
+    /** Adopts an image's health check, unless the file has one. Another command than the image's own may not pass it. */
+    public ProcessSpec orCheckOf(Image image) {
+        if (image.check().isEmpty() || health.isHttp() || !health.command.isEmpty() || !command.isEmpty()) {
+            return this;
+        }
+        Duration interval = health.interval.equals(Health.INTERVAL) ? Health.INTERVAL_OF_COMMAND : health.interval;
+        Health adopted = new Health(health.check, image.check(), interval);
+        return new ProcessSpec(command, env, adopted, limits, timeouts, updateOrder, ports, storage);
     }
 
     public ProcessSpec withPorts(Ports other) {
@@ -355,6 +392,7 @@ public record ProcessSpec(
     /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
     public boolean needsFinishedUpgrade() {
         return !health.interval.equals(Health.INTERVAL)
+                || !health.command.isEmpty()
                 || stopsFirst()
                 || !ports.equals(Ports.NONE)
                 || !storage.equals(Storage.NONE);
@@ -362,6 +400,11 @@ public record ProcessSpec(
 
     public boolean stopsFirst() {
         return updateOrder == UpdateOrder.STOP_FIRST;
+    }
+
+    /** Returns whether more than its running shows that an instance works. */
+    public boolean isChecked() {
+        return listens() || health.hasCommand();
     }
 
     /** Returns whether it gets a port, and is registered. */
@@ -373,6 +416,7 @@ public record ProcessSpec(
      * A template as JSON. Nodes of version 1.0.0 read and write it too, so it stays flat, and a new field is nullable.
      *
      * @param directory only that of a {@link PlainProcess} is used
+     * @param healthCommand null for none
      * @param healthIntervalMillis null for the default
      * @param stopsFirst null for false
      * @param ports null for none
@@ -387,6 +431,7 @@ public record ProcessSpec(
             @Nullable String account,
             String service,
             String health,
+            @Nullable List<String> healthCommand,
             @Nullable Long healthIntervalMillis,
             long memoryBytes,
             long startTimeoutMillis,
@@ -406,6 +451,7 @@ public record ProcessSpec(
                     template.account(),
                     template.service(),
                     spec.health.check,
+                    spec.health.command.isEmpty() ? null : spec.health.command,
                     spec.health.interval.toMillis(),
                     spec.limits.memoryBytes,
                     spec.timeouts.start.toMillis(),
@@ -424,6 +470,7 @@ public record ProcessSpec(
                     env,
                     new Health(
                             health,
+ Objects.requireNonNullElse(healthCommand, List.of()),
                             healthIntervalMillis == null ? Health.INTERVAL : Duration.ofMillis(healthIntervalMillis)),
                     new Limits(memoryBytes, Objects.requireNonNullElse(sandbox, Allowance.DEFAULT)),
                     new Timeouts(

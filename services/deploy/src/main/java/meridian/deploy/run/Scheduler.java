@@ -17,7 +17,6 @@ import meridian.base.Ticker;
 import meridian.cluster.ClusterMember;
 import meridian.component.NodeContext;
 import meridian.deploy.spec.Job;
-import meridian.deploy.spec.Program;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
@@ -25,6 +24,7 @@ import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.deploy.state.Runs;
 import meridian.run.ProcessRuntime;
+import meridian.run.ProcessSpec;
 import meridian.server.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +123,7 @@ public final class Scheduler {
                         .or(() -> plan.job().map(Job::timeoutMillis))
                         .orElse(ONE_OFF_TIMEOUT.toMillis()),
                 lease.toMillis());
-        List<String> stored = commands.store(application, Program.words(command));
+        List<String> stored = commands.store(application, ProcessSpec.words(command));
         Run run = Run.pending(Run.Trigger.USER, current.number(), stored, limits, plan.millis());
         return state.changeRuns(application, name, runs -> {
                     Runs next = plan.admit(runs, run);

@@ -59,7 +59,7 @@ public record Program(
         fields.check(build.isEmpty() || image.isEmpty(), "image", "build and image exclude each other");
         ProcessSpec spec =
                 ProcessSpec.read(fields, role, image.isPresent() ? IMAGE_MEMORY_BYTES : ProcessSpec.UNLIMITED);
-        List<String> command = words(spec.command());
+        List<String> command = ProcessSpec.words(spec.command());
         fields.check(
                 !command.isEmpty() || image.isPresent(),
                 "command",
@@ -74,13 +74,6 @@ public record Program(
         fields.check(spec.limits().memoryBytes() >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
         List<String> secrets = fields.values("secrets", VARIABLE, "The secrets that it gets as variables.");
         return new Program(spec.withCommand(command), build.orElse(null), image.orElse(null), secrets);
-    }
-
-    /** A single text with a space is a line for a shell. */
-    public static List<String> words(List<String> command) {
-        return command.size() == 1 && command.getFirst().matches("(?s).*\\s.*")
-                ? List.of("sh", "-c", command.getFirst())
-                : command;
     }
 
     static List<String> regions(Fields fields, List<String> inherited) {

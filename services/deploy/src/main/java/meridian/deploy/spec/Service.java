@@ -50,6 +50,11 @@ public record Service(
     private static final Pattern SYSTEM_OF_BUILD =
             Pattern.compile("/(proc|sys|dev|run|usr|bin|sbin|lib|lib64|nix|etc)(/.*)?|/tmp");
 
+    private static final Duration WATCH = Duration.ofSeconds(5);
+
+    /** Without a check, only time shows that a worker has loaded its code and reached its database. */
+    private static final Duration WATCH_OF_UNCHECKED = Duration.ofSeconds(20);
+
     private record Match(String host, String path) {}
 
     /** Returns the service for each name and its subtree, which the reader of its keys does not know. */
@@ -85,17 +90,17 @@ public record Service(
                         !reserved.matcher(mount.path()).matches(),
                         "volumes",
                         "volumes: " + mount.path() + " is in a folder of the system; use a path such as /data"));
-        List<String> before = Program.words(fields.values(
+        List<String> before = ProcessSpec.words(fields.values(
                 "before",
                 Kinds.TEXT,
                 "The release command, such as a migration. It runs once before the service changes."));
         Duration beforeTimeout =
                 fields.value("before-timeout", Kinds.PERIOD, "10m", "The time for the release command.");
-        Duration watch = fields.value(
-                "watch",
-                Kinds.PERIOD_OR_NONE,
-                "5s",
-                "How long a rollout observes its first instance, and at the end all.");
+        Duration watch = fields.optional(
+                        "watch",
+                        Kinds.PERIOD_OR_NONE,
+                        "How long a rollout observes its first instance, and at the end all. Default: 5s, or 20s without a health check.")
+                .orElse(program.spec().isChecked() ? WATCH : WATCH_OF_UNCHECKED);
         return (name, keys) -> {
             ReleaseProcess process = program.named(application, name);
             List<ServiceRoutes.Route> routes = Stream.concat(

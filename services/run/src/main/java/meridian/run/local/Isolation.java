@@ -2,6 +2,7 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.INVALID;
 
+import java.util.Objects;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ final class Isolation {
     static final Path TEMPORARY = Path.of("/tmp");
 
     private static final Duration USAGE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(30);
     private static final long CPU_PERIOD_MICROS = 100_000;
 
     private final Agent agent;
@@ -158,6 +160,9 @@ final class Isolation {
             request.add("variable", name + "=" + value);
         });
         start.program.command().forEach(word -> request.add("word", word));
+        if (spec.health().hasCommand()) {
+            spec.health().command().forEach(word -> request.add("health-word", word));
+        }
         if (image.isPresent()) {
             request.add("image", image.get());
             agent.config.containerOptions().forEach(option -> request.add("option", option));
@@ -169,6 +174,17 @@ final class Isolation {
         for (Confinement.Mount mount : confinement.mounts()) {
             request.add(mount.type().name().toLowerCase(Locale.ROOT), mount.path(), mount.source());
         }
+    }
+
+    /** Runs the health command, and returns how it has failed. */
+    Optional<String> commandProblem() {
+        Optional<String> report = Objects.requireNonNull(session).ask("health", "", HEALTH_TIMEOUT);
+        if (report.isEmpty()) {
+            return Optional.of("its health command has not ended within " + HEALTH_TIMEOUT.toSeconds() + " s");
+        }
+        return report.get().equals("0")
+                ? Optional.empty()
+                : Optional.of("its health command has exited with code " + report.get());
     }
 
     /** Returns why no connection to the main port can succeed. A connection itself does not show that, since slirp4netns accepts each. */

@@ -393,6 +393,16 @@ final class Launch {
         return isolation.isPresent() && started != null ? isolation.get().listenProblem(started) : Optional.empty();
     }
 
+    /** Runs its health command, if it has one, and returns how that has failed. */
+    Optional<String> commandProblem() {
+        if (!spec.health().hasCommand()) {
+            return Optional.empty();
+        }
+        return isolation.isPresent()
+                ? isolation.get().commandProblem()
+                : Optional.of("its node does not isolate it, and so cannot run its health command");
+    }
+
     /** Returns whether a backup has stopped it for a moment. */
     boolean isPaused() {
         return isolation.isPresent() && isolation.get().isPaused();

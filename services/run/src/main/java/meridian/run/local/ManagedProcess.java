@@ -241,7 +241,8 @@ final class ManagedProcess implements Supervisor.Program {
          */
         void awaitHealthy() throws InterruptedException {
             long begun = ticker.nanos();
-            while (!process.waitFor(spec.listens() ? startPause(ticker.since(begun)) : CHECK_INTERVAL)) {
+            boolean isCheap = spec.listens() && !spec.health().hasCommand();
+            while (!process.waitFor(isCheap ? startPause(ticker.since(begun)) : CHECK_INTERVAL)) {
                 Optional<String> failure = check();
                 if (failure.isEmpty()) {
                     enter(Phase.READY);
@@ -258,8 +259,16 @@ final class ManagedProcess implements Supervisor.Program {
                     age.toMillis() / START_POLLS_PER_AGE, START_POLL_MIN.toMillis(), START_POLL_MAX.toMillis()));
         }
 
-        private Optional<String> check() {
+        private Optional<String> check() throws InterruptedException {
+            Optional<String> problem = checkPort();
+            if (problem.isEmpty()) {
+                problem = launch.orElseThrow().commandProblem();
+            }
             checkedNanos = ticker.nanos();
+            return problem;
+        }
+
+        private Optional<String> checkPort() {
             if (!spec.listens()) {
                 return Optional.empty();
             }
@@ -291,7 +300,7 @@ final class ManagedProcess implements Supervisor.Program {
         }
 
         @Override
-        public boolean poll() {
+        public boolean poll() throws InterruptedException {
             Refusal.unless(launch.orElseThrow().hasValidCredentials(), REFUSED, "it needs new credentials");
             // The polls stay frequent, since the credentials must not wait for a long interval.
             if (ticker.since(checkedNanos).compareTo(spec.health().interval()) < 0

@@ -237,7 +237,20 @@ final class Runner implements AutoCloseable {
                 .sorted()
                 .toList();
         return new Image(
-                reference, ports, namesIn(found.at("/Config/Volumes")).sorted().toList());
+                reference, ports, namesIn(found.at("/Config/Volumes")).sorted().toList(), checkOf(found));
+    }
+
+    private static List<String> checkOf(JsonNode image) {
+        List<String> test = image.at("/Healthcheck/Test")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+        if (test.size() < 2) {
+            return List.of();
+        }
+        return test.getFirst().equals("CMD-SHELL")
+                ? List.of("/bin/sh", "-c", test.get(1))
+                : test.subList(1, test.size());
     }
 
     private static Stream<String> namesIn(JsonNode object) {

@@ -158,15 +158,14 @@ final class RunnerSession extends DelegatedProcess {
                 Tasks.onPlatformThread("runner-end"));
     }
 
-    /** Sends a command, and returns the report of the same name. Only one thread may ask for it. */
-    Optional<String> ask(String name, String value, Duration timeout) {
+    /** Sends a command, and returns the report of the same name, unless the time or the process ends first. Only one thread may ask for it. */
+    CompletableFuture<Optional<String>> ask(String name, String value, Duration timeout) {
         reports.remove(name);
         CompletableFuture<String> response = report(name);
         send(new RunnerRequest(name, value));
-        CompletableFuture.anyOf(response, exit)
+        return CompletableFuture.anyOf(response, exit)
                 .completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
-        return response.isDone() ? Optional.of(response.join()) : Optional.empty();
+                .thenApply(_ -> response.isDone() ? Optional.of(response.join()) : Optional.empty());
     }
 
     private CompletableFuture<String> report(String name) {

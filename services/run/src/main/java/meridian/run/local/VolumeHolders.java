@@ -150,7 +150,7 @@ final class VolumeHolders {
         try {
             for (RunnerSession session : sessions) {
                 Refusal.unless(
-                        session.ask("pause", "", PAUSE_TIMEOUT).isPresent() || !session.isAlive(),
+                        session.ask("pause", "", PAUSE_TIMEOUT).join().isPresent() || !session.isAlive(),
                         REFUSED,
                         "the runner has failed to pause the instance");
             }
