@@ -66,6 +66,11 @@ public final class DeployApi {
             "Sets a secret, and returns whether a release follows that restarts its users.",
             NewSecret.class,
             Boolean.class);
+    public static final ApiCall<SecretName, String> SHOW_SECRET = new ApiCall<>(
+            "POST applications/{name}/secrets/show",
+            "Returns the value of a generated secret, such as a first password.",
+            SecretName.class,
+            String.class);
     public static final ApiCall<SecretName, Boolean> DELETE_SECRET = new ApiCall<>(
             "POST applications/{name}/secrets/delete",
             "Deletes a secret that nothing uses.",

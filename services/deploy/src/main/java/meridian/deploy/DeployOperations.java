@@ -19,12 +19,12 @@ import meridian.base.Spelling;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.deploy.build.BuildApi;
-import meridian.deploy.spec.Program;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.node.application.Applications;
 import meridian.run.GroupName;
+import meridian.run.ProcessSpec;
 import meridian.run.ReleaseProcess;
 import meridian.run.VolumeName;
 import meridian.run.Volumes;
@@ -177,6 +177,12 @@ final class DeployOperations {
             return new Endpoints.Write<>(
                     name + ": " + secret, () -> parts.secrets().set(name, secret, wanted.value(), request.owner()));
         });
+        api.write(DeployApi.SHOW_SECRET, "Secrets/show", (request, wanted) -> {
+            String name = writable(request, wanted.name());
+            String secret = secretNamed(wanted.secret());
+            return new Endpoints.Write<>(
+                    name + ": " + secret, () -> parts.secrets().generatedValue(name, secret));
+        });
         api.write(DeployApi.DELETE_SECRET, "Secrets/delete", (request, wanted) -> {
             String name = writable(request, wanted.name());
             String secret = secretNamed(wanted.secret());
@@ -247,6 +253,6 @@ final class DeployOperations {
 
     private static String secretNamed(String name) {
         return Refusal.unlessValid(
-                "name of a secret", () -> Program.VARIABLE.parser().apply(name));
+                "name of a secret", () -> ProcessSpec.VARIABLE.parser().apply(name));
     }
 }

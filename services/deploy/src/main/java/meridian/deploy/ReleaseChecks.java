@@ -49,7 +49,11 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 problems.add("too many runs of earlier releases are active: see `meridian app runs`, and cancel some");
             }
         }
-        next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
+        next.origins().forEach(origin -> {
+            Map<String, Long> required = new TreeMap<>(origin.secrets());
+            required.keySet().removeAll(next.generatedSecrets().keySet());
+            attempt(problems, () -> parts.secrets().newest(origin.withSecrets(required)));
+        });
         ProcessRuntime runtime = parts.runtime();
         for (ReleaseProcess process : next.processes().values()) {
             attempt(problems, () -> runtime.requireNoCredentials(process));

@@ -107,7 +107,8 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         String sections = change.wanted().text();
         Map<String, Image> images = new HashMap<>();
         parts.credentials().noteDeployment(request, application);
-        Programs pinned = declared.withProcesses((name, process) -> pinned(name, declared.services().containsKey(name), process, images, progress));
+        Programs pinned = declared.withProcesses(
+                (name, process) -> pinned(name, declared.services().containsKey(name), process, images, progress));
         declared.services()
                 .forEach((name, service) -> service.process()
                         .image()
@@ -115,6 +116,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                                 Objects.requireNonNull(images.get(tag)),
                                 name,
                                 service.process().spec())));
+        parts.secrets().generate(application, declared.generatedSecrets());
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Deployment seen = awaitIdle(application, progress);
             Release current = state.release(application, seen.current());
@@ -175,7 +177,11 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     }
 
     private ReleaseProcess pinned(
-            String name, boolean isService, ReleaseProcess process, Map<String, Image> images, Consumer<String> progress) {
+            String name,
+            boolean isService,
+            ReleaseProcess process,
+            Map<String, Image> images,
+            Consumer<String> progress) {
         String tag = process.origin().image();
         if (tag == null) {
             return process;

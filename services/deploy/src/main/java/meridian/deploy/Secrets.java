@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,10 @@ import meridian.server.Refusal;
  */
 final class Secrets {
     private static final String PREFIX = "secrets/";
+
+    /** The author of a generated secret. No user's name has a colon. */
+    private static final String GENERATED = "meridian:generated";
+
     private static final int PER_APPLICATION_MAX = 100;
 
     /** A newer object may belong to a version whose row is still being written. */
@@ -106,6 +111,27 @@ final class Secrets {
         return origin.withSecrets(versions);
     }
 
+    /** Gives each of these secrets that is not set a random value of its length. */
+    void generate(String application, Map<String, Integer> lengths) {
+        lengths.forEach((name, length) -> {
+            String value =
+                    HexFormat.of().formatHex(node.environment().randomness().nextBytes(length));
+            var _ = set(application, name, value.substring(0, length), GENERATED, false);
+        });
+    }
+
+    /** Returns the value of a generated secret. Whoever has set another knows that already. */
+    String generatedValue(String application, String name) {
+        Version version = row(application, name)
+                .get()
+                .orElseThrow(() -> Refusal.notFound("secret", name))
+                .versions
+                .getLast();
+        Refusal.unless(version.author.equals(GENERATED), REFUSED, "Only a generated secret can be shown.");
+        return decrypt(application, name, version)
+                .orElseThrow(() -> new Refusal(REFUSED, "This node lacks the key of secret " + name + "."));
+    }
+
     Map<String, String> values(Origin origin) {
         Map<String, String> values = new HashMap<>();
         origin.secrets().forEach((name, number) -> {
@@ -136,6 +162,10 @@ final class Secrets {
 
     /** Returns whether a service or a job uses the secret, and so gets a new release. */
     boolean set(String application, String name, String value, String author) {
+        return set(application, name, value, author, true);
+    }
+
+    private boolean set(String application, String name, String value, String author, boolean overwrites) {
         Refusal.unless(!keys.isEmpty(), REFUSED, "The nodes have no key to encrypt secrets: set deploy.secrets-key.");
         Refusal.unless(
                 Bytes.utf8(value).length() <= DeployApi.SECRET_BYTES_MAX,
@@ -147,6 +177,9 @@ final class Secrets {
         return node.state().transact(txn -> {
             List<Version> versions = new ArrayList<>(
                     row(application, name).get(txn).map(Secret::versions).orElse(List.of()));
+            if (!overwrites && !versions.isEmpty()) {
+                return false;
+            }
             Refusal.unless(
                     !versions.isEmpty()
                             || txn.scan(KeyRange.prefix(Bytes.utf8(PREFIX + application + "/")), PER_APPLICATION_MAX)

@@ -3,6 +3,7 @@ package meridian.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
 import meridian.base.Bytes;
@@ -90,6 +91,37 @@ class ContainerTest {
             assertThat(app.failToDeploy("", service.formatted("env: {STATE: ill}, start-timeout: 5s")))
                     .contains("its health command has exited with code 1");
             app.deploy("", service.formatted("env: {STATE: ill}, health-command: none"));
+        }
+    }
+
+    @Test
+    void a_container_gets_files_from_its_folder_and_from_secrets(@TempDir Path keys, @TempDir Path image)
+            throws IOException {
+        createImage(image, "one");
+        String service = """
+                services:
+                  web:
+                    image: localhost/meridian-test:1
+                    memory: 64MiB
+                    route: /
+                    watch: 0s
+                    stop-timeout: 1s
+                    files: {/www/index.html: page.html, /www/more: pages}
+                    secret-files: {/www/key: KEY}
+                """;
+        try (AppCluster app = new AppCluster("", "deploy: {" + AppCluster.keyIn(keys) + "}", "eu")) {
+            app.commands.pipe("two\nlines", "secret", "set", "KEY", "--app", "shop");
+            app.write("pages/sub/a", "in a folder");
+            app.write("page.html", "first");
+            app.deploy("", service);
+            app.write("page.html", "second");
+            app.deploy("", service);
+
+            assertThat(List.of(app.get("/"), app.get("/more/sub/a"), app.get("/key")))
+                    .containsExactly("second", "in a folder", "two\nlines");
+            assertThat(app.commands.fails("app run shop web -- busybox touch /www/more/b")).contains("Read-only");
+            app.commands.done("app rollback shop");
+            assertThat(app.get("/")).isEqualTo("first");
         }
     }
 

@@ -30,11 +30,16 @@ public record ProcessSpec(
         Timeouts timeouts,
         UpdateOrder updateOrder,
         Ports ports,
-        Storage storage) {
+        Storage storage,
+        Needs needs) {
     /** The value of {@link Limits#memoryBytes} for a process without a limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     public static final Kind<String> PATH = Kinds.matching("/.*", "an absolute path", "/");
+
+    private static final String VARIABLE_SYNTAX = "[A-Za-z][A-Za-z0-9_]{0,99}";
+
+    public static final Kind<String> VARIABLE = Kinds.matching(VARIABLE_SYNTAX, "a variable name such as API_KEY", "API_KEY");
 
     private static final Kind<Integer> PORT = Kinds.number("a port", 1, 65_535);
 
@@ -266,6 +271,72 @@ public record ProcessSpec(
         }
     }
 
+    /**
+     * What must exist before a process of an application starts.
+     *
+     * @param files the entries of its build that its container has, by their paths there
+     * @param secretFiles the secrets that its container has as files, by their paths there
+     * @param generatedSecrets their lengths, by name
+     * @param after the services that must have a ready instance
+     */
+    public record Needs(
+            Map<String, String> files,
+            Map<String, String> secretFiles,
+            Map<String, Integer> generatedSecrets,
+            List<String> after) {
+        public static final Needs NONE = new Needs(Map.of(), Map.of(), Map.of(), List.of());
+        public static final String FILES = "files";
+
+        private static final int FILES_MAX = 64;
+
+        /** It has no colon and no comma, which would add an option to the mount. */
+        private static final String TARGET = "(?!/(proc|sys|dev|run/meridian)(/|$))(/\\.?[\\w-][\\w.@+-]{0,99}){1,20}";
+
+        private static final Kind<String> UPLOADED = Kinds.matching(
+                "sha256:[0-9a-f]{64}/\\d\\d",
+                "a file or a folder, which `meridian apply` uploads and replaces by a hash",
+                "sha256:" + "0".repeat(64) + "/00");
+
+        private static Needs read(Fields fields) {
+            Map<String, String> files = fields.namedValues(
+                    FILES, UPLOADED, "Files or folders beside the application file, by their paths in its container.");
+            Map<String, String> secretFiles =
+                    fields.namedValues("secret-files", VARIABLE, "Secrets that it gets as files, by their paths in its container.");
+            Map.of(FILES, files, "secret-files", secretFiles).forEach((key, paths) -> {
+                fields.check(paths.size() <= FILES_MAX, key, key + " has more than " + FILES_MAX + " entries");
+                paths.keySet()
+                        .forEach(path -> fields.check(
+                                path.matches(TARGET), key, key + ": " + path + " is not a path such as /etc/app.conf"));
+            });
+            Map<String, Integer> generated = fields.namedValues(
+                    "generated-secrets",
+                    Kinds.number("a length from 16 to 256", 16, 256),
+                    "Secrets that get a random value of so many hexadecimal digits, unless they are set.");
+            generated
+                    .keySet()
+                    .forEach(name -> fields.check(
+                            name.matches(VARIABLE_SYNTAX), "generated-secrets", name + " is not a variable name"));
+            return new Needs(
+                    files,
+                    secretFiles,
+                    generated,
+                    fields.values("after", Kinds.NAME, "The services that must be ready before it starts."));
+        }
+
+        /** Returns the hashes of the builds that have its files. A valid process has at most one. */
+        public List<String> builds() {
+            return files.values().stream()
+                    .map(source -> source.substring(source.indexOf(':') + 1, source.indexOf('/')))
+                    .distinct()
+                    .toList();
+        }
+
+        /** Returns the name that a value of {@link #files} has in its build. */
+        public static String entryOf(String source) {
+            return source.substring(source.indexOf('/') + 1);
+        }
+    }
+
     public record Limits(long memoryBytes, Allowance sandbox) {
         private static Limits read(Fields fields, Role role, long defaultMemoryBytes) {
             long memoryBytes = fields.optional(
@@ -355,7 +426,8 @@ public record ProcessSpec(
                 Timeouts.read(fields, role),
                 UpdateOrder.read(fields, role, storage),
                 Ports.read(fields, role),
-                storage);
+                storage,
+                role == Role.TARGET ? Needs.NONE : Needs.read(fields));
     }
 
     /** A single text with a space is a line for a shell. */
@@ -366,13 +438,13 @@ public record ProcessSpec(
     }
 
     public ProcessSpec withCommand(List<String> other) {
-        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage);
+        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage, needs);
     }
 
     /** Returns it for a run, such as a service's release command. That has no port and no volumes. */
     public ProcessSpec forRun() {
         return new ProcessSpec(
-                command, env, Health.NONE, limits, timeouts, updateOrder, ports, Storage.NONE);
+                command, env, Health.NONE, limits, timeouts, updateOrder, ports, Storage.NONE, needs);
     }
 
     /** Adopts an image's health check, unless the file has one. Another command than the image's own may not pass it. */
@@ -382,11 +454,11 @@ public record ProcessSpec(
         }
         Duration interval = health.interval.equals(Health.INTERVAL) ? Health.INTERVAL_OF_COMMAND : health.interval;
         Health adopted = new Health(health.check, image.check(), interval);
-        return new ProcessSpec(command, env, adopted, limits, timeouts, updateOrder, ports, storage);
+        return new ProcessSpec(command, env, adopted, limits, timeouts, updateOrder, ports, storage, needs);
     }
 
     public ProcessSpec withPorts(Ports other) {
-        return new ProcessSpec(command, env, health, limits, timeouts, updateOrder, other, storage);
+        return new ProcessSpec(command, env, health, limits, timeouts, updateOrder, other, storage, needs);
     }
 
     /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
@@ -395,7 +467,8 @@ public record ProcessSpec(
                 || !health.command.isEmpty()
                 || stopsFirst()
                 || !ports.equals(Ports.NONE)
-                || !storage.equals(Storage.NONE);
+                || !storage.equals(Storage.NONE)
+                || !needs.equals(Needs.NONE);
     }
 
     public boolean stopsFirst() {
@@ -421,6 +494,7 @@ public record ProcessSpec(
      * @param stopsFirst null for false
      * @param ports null for none
      * @param storage null for none
+     * @param needs null for none
      * @param sandbox null for the defaults
      * @param origin null for a {@link PlainProcess}
      */
@@ -440,6 +514,7 @@ public record ProcessSpec(
             @Nullable Boolean stopsFirst,
             @Nullable Ports ports,
             @Nullable Storage storage,
+            @Nullable Needs needs,
             @Nullable Allowance sandbox,
             @Nullable Origin origin) {
         static Stored of(ProcessTemplate template) {
@@ -460,6 +535,7 @@ public record ProcessSpec(
                     spec.stopsFirst() ? Boolean.TRUE : null,
                     spec.ports.equals(Ports.NONE) ? null : spec.ports,
                     spec.storage.equals(Storage.NONE) ? null : spec.storage,
+                    spec.needs.equals(Needs.NONE) ? null : spec.needs,
                     spec.limits.sandbox,
                     template instanceof ReleaseProcess process ? process.origin() : null);
         }
@@ -479,7 +555,8 @@ public record ProcessSpec(
                             Duration.ofMillis(stopTimeoutMillis)),
                     Boolean.TRUE.equals(stopsFirst) ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST,
                     Objects.requireNonNullElse(ports, Ports.NONE),
-                    Objects.requireNonNullElse(storage, Storage.NONE));
+                    Objects.requireNonNullElse(storage, Storage.NONE),
+ Objects.requireNonNullElse(needs, Needs.NONE));
             return origin == null
                     ? new PlainProcess(spec, service, account, directory)
                     : new ReleaseProcess(spec, service, Objects.requireNonNull(account), origin);

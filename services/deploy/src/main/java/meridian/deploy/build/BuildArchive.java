@@ -39,6 +39,9 @@ public final class BuildArchive {
     /** A folder's file with this name has a pattern on each line, for the paths that are left out. */
     static final String IGNORE_FILE = ".meridianignore";
 
+    /** The names of more would not be in order. */
+    public static final int SOURCES_MAX = 100;
+
     private static final int FOLDER = 'd';
     private static final int FILE = 'f';
     private static final int EXECUTABLE = 'x';
@@ -60,14 +63,37 @@ public final class BuildArchive {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to));
         Path real = source.toRealPath();
         if (Files.isDirectory(real)) {
-            Predicate<Path> ignored = ignored(real);
-            Path own = Files.exists(excluded) ? excluded.toRealPath() : excluded;
-            writeFolder(real, real, path -> path.equals(own) || ignored.test(real.relativize(path)), out);
+            writeContents(real, "", excluded, out);
         } else {
             writeEntry(real, String.valueOf(source.getFileName()), out);
         }
         out.write(END);
         out.flush();
+    }
+
+    /** Writes several files or folders, each under the name that {@link #entryOfSource} gives it. */
+    static void writeAll(List<Path> sources, Path excluded, OutputStream to) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to));
+        for (int i = 0; i < sources.size(); i++) {
+            Path real = sources.get(i).toRealPath();
+            writeEntry(real, entryOfSource(i), out);
+            if (Files.isDirectory(real)) {
+                writeContents(real, entryOfSource(i) + "/", excluded, out);
+            }
+        }
+        out.write(END);
+        out.flush();
+    }
+
+    public static String entryOfSource(int index) {
+        return "%02d".formatted(index);
+    }
+
+    private static void writeContents(Path folder, String prefix, Path excluded, DataOutputStream out)
+            throws IOException {
+        Predicate<Path> ignored = ignored(folder);
+        Path own = Files.exists(excluded) ? excluded.toRealPath() : excluded;
+        writeFolder(folder, prefix, path -> path.equals(own) || ignored.test(folder.relativize(path)), out);
     }
 
     /** As in Git, a pattern without a slash matches a name at any depth, the last match decides, and {@code !} includes a path again. */
@@ -93,7 +119,7 @@ public final class BuildArchive {
                 .orElse(false);
     }
 
-    private static void writeFolder(Path root, Path folder, Predicate<Path> ignored, DataOutputStream out)
+    private static void writeFolder(Path folder, String prefix, Predicate<Path> ignored, DataOutputStream out)
             throws IOException {
         List<Path> entries;
         try (Stream<Path> all = Files.list(folder)) {
@@ -102,9 +128,10 @@ public final class BuildArchive {
                     .toList();
         }
         for (Path each : entries) {
-            writeEntry(each, root.relativize(each).toString(), out);
+            String name = prefix + each.getFileName();
+            writeEntry(each, name, out);
             if (Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)) {
-                writeFolder(root, each, ignored, out);
+                writeFolder(each, name + "/", ignored, out);
             }
         }
     }

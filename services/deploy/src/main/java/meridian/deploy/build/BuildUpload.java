@@ -1,5 +1,8 @@
 package meridian.deploy.build;
 
+import java.io.OutputStream;
+import java.util.List;
+import java.nio.file.Path;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -32,11 +35,29 @@ public record BuildUpload(String application, LocalFiles files) {
     private static final int PARTS_IN_FLIGHT = 2;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** Returns the build's hash. The files are read twice, so that they need no temporary copy. */
+    /** @param name for messages */
+    private record Source(String name, Archiver archiver) {}
+
+    private interface Archiver {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Sends a file or a folder, and returns the build's hash. */
     public String send(String path) {
+        return send(new Source(path, out -> BuildArchive.write(files.resolve(path), files.file(), out)));
+    }
+
+    /** Sends several files or folders as one build, and returns its hash. */
+    public String sendAll(String name, List<String> paths) {
+        List<Path> sources = paths.stream().map(files::resolve).toList();
+        return send(new Source(name, out -> BuildArchive.writeAll(sources, files.file(), out)));
+    }
+
+    /** The files are read twice, so that they need no temporary copy. */
+    private String send(Source source) {
         MessageDigest digest = Hashes.sha256();
         AtomicLong size = new AtomicLong();
-        read(path, (_, part) -> {
+        read(source, (_, part) -> {
             digest.update(part);
             size.addAndGet(part.length);
         });
@@ -44,18 +65,18 @@ public record BuildUpload(String application, LocalFiles files) {
         if (files.uploads()) {
             BuildApi.Missing missing = call(BuildApi.BEGIN, new BuildApi.Begin(application, hash, size.get()));
             if (!missing.complete()) {
-                sendParts(path, hash, Set.copyOf(missing.parts()));
+                sendParts(source, hash, Set.copyOf(missing.parts()));
                 var _ = call(BuildApi.FINISH, new BuildApi.Finish(application, hash));
-                files.screen().print(Text.printable("Uploaded " + path + " (" + Formats.bytes(size.get()) + ")."));
+                files.screen().print(Text.printable("Uploaded " + source.name + " (" + Formats.bytes(size.get()) + ")."));
             }
         }
         return hash;
     }
 
-    private void sendParts(String path, String hash, Set<Integer> missing) {
+    private void sendParts(Source source, String hash, Set<Integer> missing) {
         Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
         try {
-            read(path, (index, part) -> {
+            read(source, (index, part) -> {
                 if (missing.contains(index)) {
                     inFlight.add(Tasks.supply(
                             () -> call(BuildApi.PART, new BuildApi.Part(application, hash, index, Bytes.wrap(part)))));
@@ -90,7 +111,7 @@ public record BuildUpload(String application, LocalFiles files) {
         return Objects.requireNonNull(response.get());
     }
 
-    private void read(String path, BiConsumer<Integer, byte[]> parts) {
+    private void read(Source source, BiConsumer<Integer, byte[]> parts) {
         ByteArrayOutputStream cutter = new ByteArrayOutputStream() {
             private int index;
 
@@ -116,12 +137,12 @@ public record BuildUpload(String application, LocalFiles files) {
             }
         };
         try {
-            BuildArchive.write(files.resolve(path), files.file(), cutter);
+            source.archiver.writeTo(cutter);
         } catch (NoSuchFileException e) {
             throw new Failure(Text.printable("The build " + e.getFile() + " does not exist. Nothing was changed."), e);
         } catch (IOException | IllegalArgumentException e) {
             throw new Failure(
-                    Text.printable("Failed to read the build " + path + ": " + e.getMessage() + ". A file "
+                    Text.printable("Failed to read " + source.name + ": " + e.getMessage() + ". A file "
                             + BuildArchive.IGNORE_FILE + " in it can leave out paths."),
                     e);
         }

@@ -29,6 +29,7 @@ public final class SecretCommands {
                 () -> List.of(
                         CommandEntry.of("list", () -> new ListAll()),
                         CommandEntry.of("set", () -> new SetOne()),
+                        CommandEntry.of("show", () -> new ShowOne()),
                         CommandEntry.of("delete", () -> new DeleteOne())));
     }
 
@@ -109,6 +110,19 @@ public final class SecretCommands {
                         DeployApi.RELEASE.send(cluster, new DeployApi.ReleaseNumber(application, newest)),
                         screen);
             }
+        }
+    }
+
+    @Command(
+            description = "Prints a generated secret, such as a first password.",
+            footer = {"", "Examples:", "  meridian secret show ADMIN_PASSWORD --app wiki"})
+    private static final class ShowOne extends OfApplication {
+        @Parameters(paramLabel = "NAME", description = "The name of its variable.")
+        private String name = "";
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            screen.print(DeployApi.SHOW_SECRET.send(cluster, new DeployApi.SecretName(application, name)));
         }
     }
 

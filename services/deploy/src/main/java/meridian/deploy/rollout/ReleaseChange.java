@@ -41,6 +41,16 @@ public record ReleaseChange(String application, Release old, Release next) {
         return due;
     }
 
+    /** Returns the new services that a release command waits for, such as its database. */
+    private Map<String, Service> neededByCommands() {
+        Map<String, Service> needed = select((_, _) -> false);
+        needed.keySet()
+                .retainAll(withCommand().keySet().stream()
+                        .flatMap(name -> next.programs().startedBefore(name).stream())
+                        .toList());
+        return needed;
+    }
+
     private Map<String, Service> select(BiPredicate<Service, Service> differs) {
         Map<String, Service> services = new LinkedHashMap<>(next.programs().services());
         services.entrySet()
@@ -94,11 +104,13 @@ public record ReleaseChange(String application, Release old, Release next) {
     List<ServiceTarget> targets(Rollout rollout) {
         Map<String, ServiceTarget> targets = new TreeMap<>();
         targets(application, old.programs()).forEach(each -> targets.put(each.name(), each));
-        if (rollout.stage() != Rollout.Stage.COMMANDS && rollout.stage() != Rollout.Stage.ROLLBACK) {
-            changed()
-                    .forEach((name, service) ->
-                            target(name, service, rollout).ifPresent(each -> targets.put(each.name(), each)));
-        }
+        Map<String, Service> due = switch (rollout.stage()) {
+            case COMMANDS -> neededByCommands();
+            case ROLLBACK -> Map.of();
+            case CANARY, REGIONS, ROUTES -> changed();
+        };
+        due.forEach(
+                (name, service) -> target(name, service, rollout).ifPresent(each -> targets.put(each.name(), each)));
         return List.copyOf(targets.values());
     }
 

@@ -1,5 +1,6 @@
 package meridian.deploy.spec;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +26,6 @@ public record Program(
         ProcessSpec spec, @Nullable String build, @Nullable String image, List<String> secrets) {
     /** Begins the value of {@code build} once it has been uploaded. */
     public static final String HASH_PREFIX = "sha256:";
-
-    public static final Kind<String> VARIABLE =
-            Kinds.matching("[A-Za-z][A-Za-z0-9_]{0,99}", "a variable name such as API_KEY", "API_KEY");
 
     /** With a registry, no name can be taken for one of a runtime's other sources, such as {@code dir:}. */
     private static final Kind<String> IMAGE = Kinds.matching(
@@ -72,8 +70,25 @@ public record Program(
                 "",
                 "a command or a variable has a NUL character");
         fields.check(spec.limits().memoryBytes() >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
-        List<String> secrets = fields.values("secrets", VARIABLE, "The secrets that it gets as variables.");
-        return new Program(spec.withCommand(command), build.orElse(null), image.orElse(null), secrets);
+        List<String> secrets =
+                fields.values("secrets", ProcessSpec.VARIABLE, "The secrets that it gets as variables.");
+        ProcessSpec.Needs needs = spec.needs();
+        fields.check(
+                image.isPresent() || (needs.files().isEmpty() && needs.secretFiles().isEmpty()),
+                "",
+                "files and secret-files are for an image; a build has its own folder");
+        fields.check(needs.builds().size() <= 1, "files", "files: some are hashes of other uploads; name all by their paths");
+        needs.secretFiles()
+                .values()
+                .forEach(name -> fields.check(
+                        !secrets.contains(name),
+                        "secrets",
+                        name + " is a file, and so no variable; for both, set env: {" + name + ": $(" + name + ")}"));
+        List<String> all = new ArrayList<>(secrets);
+        all.addAll(needs.secretFiles().values());
+        all.addAll(needs.generatedSecrets().keySet());
+        String files = needs.builds().isEmpty() ? null : needs.builds().getFirst();
+        return new Program(spec.withCommand(command), build.orElse(files), image.orElse(null), all);
     }
 
     static List<String> regions(Fields fields, List<String> inherited) {

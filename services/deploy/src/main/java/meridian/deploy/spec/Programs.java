@@ -1,10 +1,15 @@
 package meridian.deploy.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -17,6 +22,7 @@ import meridian.run.VolumeName;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Tree;
 
 /** The services and the jobs of an application, by name. It is stored as JSON. */
@@ -72,7 +78,61 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
                 services.put(name, service.apply(name, sections.get(SERVICES).get(name))));
         Map<String, Job> jobs = new LinkedHashMap<>();
         read.jobs.forEach((name, job) -> jobs.put(name, job.apply(name)));
-        return new Programs(services, jobs);
+        Programs programs = new Programs(services, jobs);
+        InvalidConfigException.throwIfAny(programs.processes().keySet().stream()
+                .flatMap(name -> programs
+                        .orderProblem(name)
+                        .map(sections.get(services.containsKey(name) ? SERVICES : JOBS)
+                                .get(name)
+                                .get("after")::problem)
+                        .stream())
+                .toList());
+        return programs;
+    }
+
+    /** Returns why a service or a job would wait forever for those in its key {@code after}. */
+    private Optional<String> orderProblem(String name) {
+        Service own = services.get(name);
+        for (String earlier : startedBefore(name)) {
+            Service service = services.get(earlier);
+            if (service == null) {
+                return Optional.of("there is no service " + earlier);
+            }
+            if (earlier.equals(name)) {
+                return Optional.of(name + " would wait for itself");
+            }
+            if (!service.process().spec().listens() || service.policy().min() == 0) {
+                return Optional.of(earlier + " needs a port and at least one instance, so that others can wait for it");
+            }
+            if (own != null && !own.before().isEmpty() && !service.before().isEmpty()) {
+                return Optional.of("the release commands of " + name + " and " + earlier + " both run before " + earlier
+                        + " starts: keep only one");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the services for which a service or a job waits, also through others. */
+    public Set<String> startedBefore(String name) {
+        Map<String, ReleaseProcess> processes = processes();
+        Set<String> found = new LinkedHashSet<>();
+        Deque<String> open = new ArrayDeque<>(List.of(name));
+        while (!open.isEmpty()) {
+            ReleaseProcess process = processes.get(open.pop());
+            if (process != null) {
+                process.spec().needs().after().stream().filter(found::add).forEach(open::add);
+            }
+        }
+        return found;
+    }
+
+    /** Returns the lengths of the secrets that are generated unless they are set, by name. */
+    public Map<String, Integer> generatedSecrets() {
+        Map<String, Integer> lengths = new TreeMap<>();
+        for (ReleaseProcess process : processes().values()) {
+            process.spec().needs().generatedSecrets().forEach((name, length) -> lengths.merge(name, length, Math::max));
+        }
+        return lengths;
     }
 
     public boolean hasNone() {

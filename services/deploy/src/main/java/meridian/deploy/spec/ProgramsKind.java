@@ -16,8 +16,10 @@ import meridian.api.ResourceKind;
 import meridian.api.ResourceKind.NoStatus;
 import meridian.autoscale.TargetKind;
 import meridian.deploy.DeployApi;
+import meridian.deploy.build.BuildArchive;
 import meridian.deploy.build.BuildUpload;
 import meridian.paxos.Content;
+import meridian.run.ProcessSpec.Needs;
 import meridian.server.Json;
 import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
@@ -77,7 +79,9 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
         for (String section : List.of(Programs.SERVICES, Programs.JOBS)) {
             for (Map.Entry<String, JsonNode> each : content.path(section).properties()) {
                 JsonNode secrets = each.getValue().path("secrets");
-                (secrets.isArray() ? secrets.valueStream() : Stream.of(secrets))
+                Stream.concat(
+                                secrets.isArray() ? secrets.valueStream() : Stream.of(secrets),
+                                each.getValue().path("secret-files").valueStream())
                         .map(JsonNode::asText)
                         .filter(name -> !name.isEmpty())
                         .forEach(name -> files.secrets()
@@ -90,7 +94,33 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
                     text = YamlText.withValue(
                             text, List.of(section, each.getKey(), "build"), Program.HASH_PREFIX + hash);
                 }
+                text = withUploadedFiles(text, section, each.getKey(), each.getValue(), upload);
             }
+        }
+        return text;
+    }
+
+    /** The files of an image become one build, so that they are stored, backed up and deleted as builds are. */
+    private static String withUploadedFiles(
+            String yaml, String section, String name, JsonNode keys, BuildUpload upload) {
+        List<Map.Entry<String, JsonNode>> local = keys.path(Needs.FILES)
+                .propertyStream()
+                .filter(each ->
+                        each.getValue().isTextual() && !each.getValue().asText().startsWith(Program.HASH_PREFIX))
+                .limit(BuildArchive.SOURCES_MAX)
+                .toList();
+        if (local.isEmpty()) {
+            return yaml;
+        }
+        String hash = upload.sendAll(
+                "the files of " + name,
+                local.stream().map(each -> each.getValue().asText()).toList());
+        String text = yaml;
+        for (int i = 0; i < local.size(); i++) {
+            text = YamlText.withValue(
+                    text,
+                    List.of(section, name, Needs.FILES, local.get(i).getKey()),
+                    Program.HASH_PREFIX + hash + "/" + BuildArchive.entryOfSource(i));
         }
         return text;
     }

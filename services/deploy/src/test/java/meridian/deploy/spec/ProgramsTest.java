@@ -10,6 +10,9 @@ import meridian.server.Json;
 import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProgramsTest {
     private static final String POLICY =
@@ -72,5 +75,27 @@ class ProgramsTest {
                 .hasMessageContainingAll("line 4", "max: must be at least 1, and at least min");
         assertThatThrownBy(() -> parse("{signals: {busy: {target: 1}}}"))
                 .hasMessageContaining("needs the pipeline driver");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            after: [c]                 | port: 1                | there is no service c
+            after: [b]                 | after: [a]             | would wait for itself
+            after: [b]                 | health: none           | b needs a port
+            after: [b]                 | instances: {min: 0, max: 1, signals: {rate: {target: 1}}} | at least one instance
+            after: [b], before: [init] | before: [init]         | keep only one
+            """)
+    void a_start_order_that_would_wait_forever_is_refused(String a, String b, String problem) {
+        Tree file = YamlText.parse("services: {a: {command: [a], %s}, b: {command: [b], %s}}".formatted(a, b));
+
+        assertThatThrownBy(() -> Programs.parse("shop", file, List.of("eu"))).hasMessageContaining(problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"etc/key", "/etc/../proc/key", "/proc/key", "/run/meridian/key", "'/key:rw'", "'/key,z'", "/"})
+    void a_file_cannot_change_its_mount_or_the_folders_of_the_system(String path) {
+        assertThatThrownBy(() -> service("image: localhost/a, secret-files: {" + path + ": KEY}"))
+                .hasMessageContaining("is not a path");
     }
 }

@@ -34,6 +34,7 @@ record Expansion(Map<String, String> variables, List<String> command) {
     static Expansion of(ProcessSpec spec, Map<String, String> assigned) {
         Budget budget = new Budget();
         Map<String, String> variables = new TreeMap<>(assigned);
+        variables.keySet().removeAll(spec.needs().secretFiles().values());
         spec.env()
                 .forEach((name, value) -> variables.put(name, budget.expand("the variable " + name, value, assigned)));
         List<String> command = new ArrayList<>();
@@ -50,7 +51,9 @@ record Expansion(Map<String, String> variables, List<String> command) {
      */
     static void requireNoCredentials(ProcessSpec spec, Set<String> credentials) {
         Map<String, String> env = spec.env();
-        for (String name : referencesIn(spec.command())) {
+        List<String> words = new ArrayList<>(spec.overrides().entrypoint());
+        words.addAll(spec.command());
+        for (String name : referencesIn(words)) {
             Set<String> sources = env.containsKey(name) ? referencesIn(List.of(env.get(name))) : Set.of(name);
             if (!Collections.disjoint(sources, credentials)) {
                 throw new Refusal(

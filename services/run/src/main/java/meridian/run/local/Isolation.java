@@ -44,11 +44,12 @@ final class Isolation {
     private volatile @Nullable RunnerSession session;
 
     /**
-     * @param directory its working directory, unless it has an image
+     * @param directory its build, which is its working directory unless it has an image
      * @param files by their names in {@link #FILES}
+     * @param secrets by their names
      * @param lease see {@link meridian.server.ChildCommand#stoppingItsGroup}
      */
-    record Start(Expansion program, Path directory, Map<String, Bytes> files, Optional<Duration> lease) {}
+    record Start(Expansion program, Path directory, Map<String, Bytes> files, Map<String, String> secrets, Optional<Duration> lease) {}
 
     Isolation(Agent agent, Peer peer) {
         this.agent = agent;
@@ -165,6 +166,7 @@ final class Isolation {
         }
         if (image.isPresent()) {
             request.add("image", image.get());
+            addFilesOfContainer(request, start);
             agent.config.containerOptions().forEach(option -> request.add("option", option));
             spec.limits().sandbox().read().forEach(path -> request.add("read", path, path));
             spec.limits().sandbox().write().forEach(path -> request.add("write", path, path));
@@ -174,6 +176,17 @@ final class Isolation {
         for (Confinement.Mount mount : confinement.mounts()) {
             request.add(mount.type().name().toLowerCase(Locale.ROOT), mount.path(), mount.source());
         }
+    }
+
+    private void addFilesOfContainer(RunnerRequest request, Start start) {
+        spec.needs()
+                .files()
+                .forEach((path, source) ->
+                        request.add("bind", start.directory.resolve(ProcessSpec.Needs.entryOf(source)), path));
+        spec.needs()
+                .secretFiles()
+                .forEach((path, name) ->
+                        request.add("secret", path, Bytes.utf8(Objects.requireNonNull(start.secrets.get(name)))));
     }
 
     /** Runs the health command, and returns how it has failed. */

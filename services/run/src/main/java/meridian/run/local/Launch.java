@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -27,6 +29,7 @@ import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
 import meridian.component.Quarantine;
+import meridian.component.ServiceDirectory;
 import meridian.component.Telemetry;
 import meridian.run.Origin;
 import meridian.run.PlainProcess;
@@ -119,6 +122,11 @@ final class Launch {
             this.port = runsOnce ? 0 : portOfMachine();
         }
         this.identity = identityVariables(id);
+        if (template instanceof ReleaseProcess process) {
+            for (String service : spec.needs().after()) {
+                awaitService(process.origin().application(), service);
+            }
+        }
         this.inputs = awaitInputs();
         // Who may read the logs of an application need not have its permissions.
         Stream<String> credentials = template instanceof PlainProcess
@@ -167,6 +175,27 @@ final class Launch {
                 (runsOnce ? "runs/" : "services/") + target + "@"
                         + process.origin().release();
         };
+    }
+
+    /** It has no timeout, since the other service's failure must not count as one of this process. */
+    private void awaitService(String application, String service) throws InterruptedException {
+        CountDownLatch ready = new CountDownLatch(1);
+        Runnable unwatch = agent.node
+                .services()
+                .use(ServiceDirectory.class)
+                .watch(application + "-" + service, found -> {
+                    if (!found.isEmpty()) {
+                        ready.countDown();
+                    }
+                });
+        try {
+            if (!ready.await(RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.accept("-- waiting until " + service + " is ready");
+                ready.await();
+            }
+        } finally {
+            unwatch.run();
+        }
     }
 
     /** An outage of the cluster must not count as a crash of the release. */
@@ -332,8 +361,8 @@ final class Launch {
         Expansion expanded = Expansion.of(spec, assigned);
         Child started;
         if (isolation.isPresent()) {
-            Isolation.Start request =
-                    new Isolation.Start(withInherited(expanded), inputs.directory, inputs.clients.files(), lease);
+            Isolation.Start request = new Isolation.Start(
+                    withInherited(expanded), inputs.directory, inputs.clients.files(), inputs.secrets, lease);
             started = isolation.get().start(sandbox, request, confirm);
         } else {
             ProcessBuilder builder = builder(expanded, lease);
@@ -394,7 +423,7 @@ final class Launch {
     }
 
     /** Runs its health command, if it has one, and returns how that has failed. */
-    Optional<String> commandProblem() {
+    Optional<String> commandProblem() throws InterruptedException {
         if (!spec.health().hasCommand()) {
             return Optional.empty();
         }

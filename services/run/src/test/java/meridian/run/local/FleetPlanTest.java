@@ -57,7 +57,8 @@ class FleetPlanTest {
                 usual.timeouts(),
                 order,
                 usual.ports(),
-                usual.storage());
+                usual.storage(),
+ usual.needs());
         return new PlainProcess(spec, "shop", null, "/");
     }
 
