@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.command.ApiCall;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints that upload a {@link BuildArchive}: in parts, and with all requests to the same node. */
 public final class BuildApi {
@@ -34,10 +35,42 @@ public final class BuildApi {
             String name, @JsonPropertyDescription(HASH) String hash, long size) {}
 
     /** @param complete whether it has been verified */
-    public record Missing(boolean complete, List<Integer> parts) {}
+    public record Missing(
+            boolean complete,
+            List<Integer> parts,
+
+            @JsonPropertyDescription("An earlier build from which parts can copy.") @Nullable
+            Base base) {}
+
+    /** @param index see {@link Chunks} */
+    public record Base(String hash, Bytes index) {}
 
     public record Part(
-            String name, @JsonPropertyDescription(HASH) String hash, int index, Bytes data) {}
+            String name,
+            @JsonPropertyDescription(HASH) String hash,
+            int index,
+
+            @JsonPropertyDescription("Its bytes, except for those that it copies.")
+            Bytes data,
+
+            @JsonPropertyDescription("What it copies from an earlier build.") @Nullable
+            Reuse reuse) {}
+
+    public record Reuse(
+            @JsonPropertyDescription("The hash of the earlier build.")
+            String base,
+
+            @JsonPropertyDescription("In the order of their offsets in the part.")
+            List<Copy> copies) {}
+
+    public record Copy(
+            @JsonPropertyDescription("The offset in the part.")
+            int to,
+
+            @JsonPropertyDescription("The offset in the earlier archive.")
+            long from,
+
+            int length) {}
 
     public record Finish(
             String name, @JsonPropertyDescription(HASH) String hash) {}

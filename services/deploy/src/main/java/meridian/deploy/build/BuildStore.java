@@ -4,6 +4,7 @@ import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -56,6 +58,11 @@ public final class BuildStore {
     private static final int PER_APPLICATION_MAX = 200;
     private static final int PARTS_READ_AHEAD = 16;
     private static final int PARTS_WRITTEN_MAX = 16;
+    private static final int COPIES_PER_PART_MAX = BuildApi.PART_BYTES / Chunks.BYTES_MIN + 2;
+
+    /** The object beside a build's parts that lists its {@link Chunks}. */
+    private static final String INDEX = "index";
+
     private static final long BLOCK_BYTES = 4 << 10;
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
 
@@ -146,6 +153,7 @@ public final class BuildStore {
                 "The build has " + Formats.bytes(upload.size()) + ", and deploy.build-max allows "
                         + Formats.bytes(bytesMax) + ".");
         JsonRow<Build> row = row(upload.name(), upload.hash());
+        boolean isFirstAttempt = row.get().isEmpty();
         if (!row.get().map(Build::complete).orElse(false)) {
             makeRoom(upload, inUse, released);
         }
@@ -165,10 +173,38 @@ public final class BuildStore {
             return next;
         });
         if (build.complete) {
-            return new BuildApi.Missing(true, List.of());
+            return new BuildApi.Missing(true, List.of(), null);
         }
         buckets().create(Buckets.SYSTEM);
-        return new BuildApi.Missing(false, missingParts(upload.name(), upload.hash(), build));
+        // The first attempt may have failed because its base cannot be read.
+        return new BuildApi.Missing(
+                false, missingParts(upload.name(), upload.hash(), build), isFirstAttempt ? baseFor(upload) : null);
+    }
+
+    /** Of an application's builds, the one with the nearest size is most likely an earlier version of the same files. */
+    private BuildApi.@Nullable Base baseFor(BuildApi.Begin upload) {
+        Optional<String> nearest = others(upload.name(), upload.hash()).entrySet().stream()
+                .filter(each -> each.getValue().complete)
+                .min(Comparator.comparingLong(
+                                (Map.Entry<String, Build> each) -> Math.abs(each.getValue().size - upload.size()))
+                        .thenComparingLong(each -> -each.getValue().usedMillis))
+                .map(Map.Entry::getKey);
+        if (nearest.isEmpty() || upload.size() <= BuildApi.PART_BYTES) {
+            return null;
+        }
+        try {
+            return objects()
+                    .find(Buckets.SYSTEM, folder(upload.name(), nearest.get()) + INDEX)
+                    .map(index -> new BuildApi.Base(
+                            nearest.get(), Bytes.wrap(index.content().read(0, (int) index.size()))))
+                    .orElse(null);
+        } catch (UncheckedIOException e) {
+            LOG.warn(
+                    "Failed to read the index of build {}, so all of the next one is uploaded: {}",
+                    nearest.get(),
+                    e.getMessage());
+            return null;
+        }
     }
 
     /** Returns an application's builds by their hashes, except for one. */
@@ -246,7 +282,7 @@ public final class BuildStore {
     public void put(BuildApi.Part part) {
         Build build = require(part.name(), part.hash());
         Refusal.unless(
-                part.index() >= 0 && part.index() < build.parts() && part.data().length() == build.sizeOf(part.index()),
+                part.index() >= 0 && part.index() < build.parts() && sizeOf(part) == build.sizeOf(part.index()),
                 INVALID,
                 "The part does not match the size of the build. Have its files changed?");
         node.diskAlarm().refusal().ifPresent(reason -> {
@@ -258,11 +294,10 @@ public final class BuildStore {
         Buckets buckets = buckets();
         String key = folder(part.name(), part.hash()) + part.index();
         writeSlots.acquireUninterruptibly();
-        CompletableFuture<?> write = Tasks.run(() -> buckets.put(
-                Buckets.SYSTEM,
-                key,
-                new ByteArrayInputStream(part.data().array()),
-                part.data().length()));
+        CompletableFuture<?> write = Tasks.run(() -> {
+            byte[] content = assemble(part);
+            buckets.put(Buckets.SYSTEM, key, new ByteArrayInputStream(content), content.length);
+        });
         writes.put(key, write);
         write.whenComplete((_, failure) -> {
             writes.remove(key, write);
@@ -271,6 +306,57 @@ public final class BuildStore {
                 LOG.warn("Failed to store {}: {}", key, Tasks.messageOf(failure));
             }
         });
+    }
+
+    /** Returns the bytes that a part has with its copies, and refuses copies that are invalid. */
+    private long sizeOf(BuildApi.Part part) {
+        BuildApi.Reuse reuse = part.reuse();
+        if (reuse == null) {
+            return part.data().length();
+        }
+        Build base = require(part.name(), reuse.base());
+        Refusal.unless(
+                base.complete && reuse.copies().size() <= COPIES_PER_PART_MAX,
+                INVALID,
+                "The part's copies are invalid.");
+        long size = part.data().length();
+        long end = 0;
+        for (BuildApi.Copy copy : reuse.copies()) {
+            boolean isInBase = copy.length() > 0 && copy.from() >= 0 && copy.from() <= base.size - copy.length();
+            Refusal.unless(
+                    isInBase && copy.to() >= end && copy.to() <= size, INVALID, "The part's copies are invalid.");
+            size += copy.length();
+            end = (long) copy.to() + copy.length();
+        }
+        return size;
+    }
+
+    private byte[] assemble(BuildApi.Part part) {
+        BuildApi.Reuse reuse = part.reuse();
+        if (reuse == null) {
+            return part.data().array();
+        }
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        int used = 0;
+        for (BuildApi.Copy copy : reuse.copies()) {
+            int between = copy.to() - content.size();
+            content.write(part.data().array(), used, between);
+            used += between;
+            long end = copy.from() + copy.length();
+            long from = copy.from();
+            while (from < end) {
+                long offset = from % BuildApi.PART_BYTES;
+                int length = (int) Math.min(end - from, BuildApi.PART_BYTES - offset);
+                content.writeBytes(objects()
+                        .find(Buckets.SYSTEM, folder(part.name(), reuse.base()) + from / BuildApi.PART_BYTES)
+                        .orElseThrow(() -> Refusal.notFound("build", reuse.base()))
+                        .content()
+                        .read(offset, length));
+                from += length;
+            }
+        }
+        content.write(part.data().array(), used, part.data().length() - used);
+        return content.toByteArray();
     }
 
     public void finish(String application, String hash) {
@@ -291,11 +377,20 @@ public final class BuildStore {
                         + " of the build could not be stored; node.log has the error. Upload it again to continue.");
         RequestMemory.charge((long) Math.min(build.parts(), PARTS_READ_AHEAD) * BuildApi.PART_BYTES);
         int files;
-        try {
-            files = read(application, hash, build, Optional.empty());
+        ByteArrayOutputStream index = new ByteArrayOutputStream();
+        try (Chunks chunks = Chunks.indexingTo(index)) {
+            files = read(application, hash, build, Optional.empty(), piece -> chunks.write(piece, 0, piece.length));
         } catch (IllegalArgumentException e) {
             delete(application, hash, build);
             throw new Refusal(INVALID, "The build was discarded: " + e.getMessage() + ".", e);
+        }
+        if (build.parts() > 1) {
+            buckets()
+                    .put(
+                            Buckets.SYSTEM,
+                            folder(application, hash) + INDEX,
+                            new ByteArrayInputStream(index.toByteArray()),
+                            index.size());
         }
         Build verified = new Build(build.size, now(), true, files);
         node.state().update(txn -> {
@@ -328,23 +423,32 @@ public final class BuildStore {
                 REFUSED,
                 "the node's disk is too full for its build");
         try {
-            var _ = read(application, hash, build, Optional.of(into));
+            var _ = read(application, hash, build, Optional.of(into), _ -> {});
         } catch (IllegalArgumentException e) {
             throw new Refusal(REFUSED, "its build cannot be used: " + e.getMessage(), e);
         }
     }
 
-    /** Returns the number of its files. */
-    private int read(String application, String hash, Build build, Optional<Path> into) {
-        ObjectSource objects = node.services()
+    private ObjectSource objects() {
+        return node.services()
                 .find(ObjectSource.class)
                 .orElseThrow(() -> new Refusal(REFUSED, "its node runs no object storage: see files.startup"));
+    }
+
+    /**
+     * Returns the number of its files.
+     *
+     * @param observer gets its parts in their order
+     */
+    private int read(String application, String hash, Build build, Optional<Path> into, Consumer<byte[]> observer) {
+        ObjectSource objects = objects();
         objects.catchUp();
         MessageDigest digest = Hashes.sha256();
         IntFunction<Optional<byte[]>> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)
                 .map(object -> object.content().read(0, (int) object.size()));
         int files;
-        try (InputStream in = new DigestInputStream(new PieceInput(readAhead(build.parts(), fetch)), digest)) {
+        try (InputStream in =
+                new DigestInputStream(new PieceInput(readAhead(build.parts(), fetch, observer)), digest)) {
             files = BuildArchive.read(in, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -358,7 +462,8 @@ public final class BuildStore {
     }
 
     /** Parts may be in other regions, so several are requested at a time. */
-    private static Iterator<byte[]> readAhead(int count, IntFunction<Optional<byte[]>> fetch) {
+    private static Iterator<byte[]> readAhead(
+            int count, IntFunction<Optional<byte[]>> fetch, Consumer<byte[]> observer) {
         Deque<CompletableFuture<Optional<byte[]>>> ahead = new ArrayDeque<>();
         return IntStream.range(0, count)
                 .mapToObj(part -> {
@@ -366,9 +471,11 @@ public final class BuildStore {
                         int next = part + ahead.size();
                         ahead.add(Tasks.supply(() -> fetch.apply(next)));
                     }
-                    return ahead.remove()
+                    byte[] content = ahead.remove()
                             .join()
                             .orElseThrow(() -> new IllegalArgumentException("its part " + part + " is missing"));
+                    observer.accept(content);
+                    return content;
                 })
                 .iterator();
     }

@@ -1,31 +1,31 @@
 package meridian.deploy.build;
 
-import java.io.OutputStream;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import meridian.api.LocalFiles;
-import meridian.base.Bytes;
 import meridian.base.Formats;
 import meridian.base.Hashes;
 import meridian.base.Poll;
 import meridian.command.ApiCall;
 import meridian.command.ApiFailure;
 import meridian.command.Failure;
+import meridian.command.ProgressBar;
 import meridian.command.Text;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -33,6 +33,7 @@ import meridian.server.Tasks;
 /** Sends local files to the cluster as builds, unless it has them. It runs in a command. */
 public record BuildUpload(String application, LocalFiles files) {
     private static final int PARTS_IN_FLIGHT = 2;
+    private static final int PARTS_ANNOUNCED_MIN = 16;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** @param name for messages */
@@ -57,38 +58,54 @@ public record BuildUpload(String application, LocalFiles files) {
     private String send(Source source) {
         MessageDigest digest = Hashes.sha256();
         AtomicLong size = new AtomicLong();
-        read(source, (_, part) -> {
-            digest.update(part);
-            size.addAndGet(part.length);
+        read(source, chunk -> {
+            digest.update(chunk);
+            size.addAndGet(chunk.length);
         });
         String hash = HexFormat.of().formatHex(digest.digest());
-        if (files.uploads()) {
-            BuildApi.Missing missing = call(BuildApi.BEGIN, new BuildApi.Begin(application, hash, size.get()));
-            if (!missing.complete()) {
-                sendParts(source, hash, Set.copyOf(missing.parts()));
-                var _ = call(BuildApi.FINISH, new BuildApi.Finish(application, hash));
-                files.screen().print(Text.printable("Uploaded " + source.name + " (" + Formats.bytes(size.get()) + ")."));
-            }
+        if (!files.uploads()) {
+            return hash;
         }
+        BuildApi.Missing missing = call(BuildApi.BEGIN, new BuildApi.Begin(application, hash, size.get()));
+        if (missing.complete()) {
+            return hash;
+        }
+        String total = Formats.bytes(size.get());
+        if (missing.parts().size() >= PARTS_ANNOUNCED_MIN) {
+            files.screen().print(Text.printable("Uploading " + source.name + " (" + total + ")."));
+        }
+        long sent = sendParts(source, hash, missing);
+        var _ = call(BuildApi.FINISH, new BuildApi.Finish(application, hash));
+        String amount = sent < size.get() ? total + ", of which " + Formats.bytes(sent) + " were new" : total;
+        files.screen().print(Text.printable("Uploaded " + source.name + " (" + amount + ")."));
         return hash;
     }
 
-    private void sendParts(Source source, String hash, Set<Integer> missing) {
+    /** Returns the bytes that it has sent. */
+    private long sendParts(Source source, String hash, BuildApi.Missing missing) {
+        Set<Integer> left = new HashSet<>(missing.parts());
         Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-        try {
-            read(source, (index, part) -> {
-                if (missing.contains(index)) {
-                    inFlight.add(Tasks.supply(
-                            () -> call(BuildApi.PART, new BuildApi.Part(application, hash, index, Bytes.wrap(part)))));
+        AtomicLong sent = new AtomicLong();
+        try (ProgressBar progress = files.screen().progressBar()) {
+            PartWriter parts = new PartWriter(application, hash, missing.base(), part -> {
+                progress.show(
+                        missing.parts().size() - left.size(), missing.parts().size());
+                if (left.remove(part.index())) {
+                    sent.addAndGet(part.data().length());
+                    inFlight.add(Tasks.supply(() -> call(BuildApi.PART, part)));
                 }
                 if (inFlight.size() == PARTS_IN_FLIGHT) {
                     inFlight.remove().join();
                 }
             });
+            read(source, parts::add);
+            parts.finishPart();
             inFlight.forEach(CompletableFuture::join);
+            progress.erase();
         } catch (CompletionException e) {
             throw e.getCause() instanceof Failure failure ? failure : e;
         }
+        return sent.get();
     }
 
     /** Each call can be repeated without harm. */
@@ -111,33 +128,11 @@ public record BuildUpload(String application, LocalFiles files) {
         return Objects.requireNonNull(response.get());
     }
 
-    private void read(Source source, BiConsumer<Integer, byte[]> parts) {
-        ByteArrayOutputStream cutter = new ByteArrayOutputStream() {
-            private int index;
-
-            @Override
-            public synchronized void write(byte[] bytes, int offset, int length) {
-                for (int done = 0; done < length; ) {
-                    int step = Math.min(length - done, BuildApi.PART_BYTES - count);
-                    super.write(bytes, offset + done, step);
-                    done += step;
-                    if (count == BuildApi.PART_BYTES) {
-                        flush();
-                    }
-                }
-            }
-
-            // The archive calls this only at its end.
-            @Override
-            public void flush() {
-                if (count > 0) {
-                    parts.accept(index++, toByteArray());
-                    reset();
-                }
-            }
-        };
+    private void read(Source source, Consumer<byte[]> consumer) {
         try {
-            source.archiver.writeTo(cutter);
+            Chunks chunks = new Chunks(consumer);
+            source.archiver.writeTo(chunks);
+            chunks.close();
         } catch (NoSuchFileException e) {
             throw new Failure(Text.printable("The build " + e.getFile() + " does not exist. Nothing was changed."), e);
         } catch (IOException | IllegalArgumentException e) {

@@ -65,7 +65,8 @@ final class DeployAttacks {
                 BuildApi.BEGIN,
                 new BuildApi.Begin(Attacker.RESOURCE, hash, (long) BUILD_PARTS * BuildApi.PART_BYTES));
         for (int part = 0; part < BUILD_PARTS; part++) {
-            var _ = send(target, BuildApi.PART, new BuildApi.Part(Attacker.RESOURCE, hash, part, Bytes.wrap(first)));
+            var _ = send(
+                    target, BuildApi.PART, new BuildApi.Part(Attacker.RESOURCE, hash, part, Bytes.wrap(first), null));
         }
         String finish = Json.object().put("hash", hash).toString();
         GrantAttacks.concurrently(
