@@ -3,9 +3,9 @@ package meridian.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import meridian.base.Bytes;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,9 +119,30 @@ class ContainerTest {
 
             assertThat(List.of(app.get("/"), app.get("/more/sub/a"), app.get("/key")))
                     .containsExactly("second", "in a folder", "two\nlines");
-            assertThat(app.commands.fails("app run shop web -- busybox touch /www/more/b")).contains("Read-only");
+            assertThat(app.commands.fails("app run shop web -- busybox touch /www/more/b"))
+                    .contains("Read-only");
             app.commands.done("app rollback shop");
             assertThat(app.get("/")).isEqualTo("first");
+        }
+    }
+
+    @Test
+    void the_entrypoint_and_the_user_of_an_image_can_be_replaced(@TempDir Path image) throws IOException {
+        createImage(image, "one");
+        shell("cd %s && chmod 755 . && tar c . | podman import - localhost/meridian-test:4".formatted(image));
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            app.deploy("", """
+                    jobs:
+                      probe:
+                        image: localhost/meridian-test:4
+                        memory: 64MiB
+                        user: "1000:50"
+                        entrypoint: [busybox, env]
+                        env: {discovery.type: single}
+                    """);
+
+            assertThat(app.commands.done("app run shop probe")).contains("discovery.type=single");
+            assertThat(app.commands.done("app run shop probe -- busybox id")).contains("uid=1000", "gid=50");
         }
     }
 

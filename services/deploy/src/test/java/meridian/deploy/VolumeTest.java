@@ -95,7 +95,7 @@ class VolumeTest {
             assertThat(app.commands.done(app.asRoot("region list")))
                     .contains("volume shop.data", "its only copy is on n1");
             assertThat(app.failToDeploy("", service("10MiB", "regions: [eu, us]")))
-                    .contains("needs one region");
+                    .contains("can have only one region");
             assertThat(app.failToDeploy("", service("10MiB", "regions: [us]"))).contains("the volume data is in eu");
             assertThat(app.failToDeploy("", service("10MiB", "regions: [eu], instances: {max: 2}")))
                     .contains("only one instance");

@@ -31,7 +31,8 @@ public record ProcessSpec(
         UpdateOrder updateOrder,
         Ports ports,
         Storage storage,
-        Needs needs) {
+        Needs needs,
+        Overrides overrides) {
     /** The value of {@link Limits#memoryBytes} for a process without a limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -39,7 +40,8 @@ public record ProcessSpec(
 
     private static final String VARIABLE_SYNTAX = "[A-Za-z][A-Za-z0-9_]{0,99}";
 
-    public static final Kind<String> VARIABLE = Kinds.matching(VARIABLE_SYNTAX, "a variable name such as API_KEY", "API_KEY");
+    public static final Kind<String> VARIABLE =
+            Kinds.matching(VARIABLE_SYNTAX, "a variable name such as API_KEY", "API_KEY");
 
     private static final Kind<Integer> PORT = Kinds.number("a port", 1, 65_535);
 
@@ -300,8 +302,8 @@ public record ProcessSpec(
         private static Needs read(Fields fields) {
             Map<String, String> files = fields.namedValues(
                     FILES, UPLOADED, "Files or folders beside the application file, by their paths in its container.");
-            Map<String, String> secretFiles =
-                    fields.namedValues("secret-files", VARIABLE, "Secrets that it gets as files, by their paths in its container.");
+            Map<String, String> secretFiles = fields.namedValues(
+                    "secret-files", VARIABLE, "Secrets that it gets as files, by their paths in its container.");
             Map.of(FILES, files, "secret-files", secretFiles).forEach((key, paths) -> {
                 fields.check(paths.size() <= FILES_MAX, key, key + " has more than " + FILES_MAX + " entries");
                 paths.keySet()
@@ -334,6 +336,21 @@ public record ProcessSpec(
         /** Returns the name that a value of {@link #files} has in its build. */
         public static String entryOf(String source) {
             return source.substring(source.indexOf('/') + 1);
+        }
+    }
+
+    /** What replaces the settings of an image. Each is empty if the image's applies. */
+    public record Overrides(List<String> entrypoint, String user) {
+        public static final Overrides NONE = new Overrides(List.of(), "");
+
+        private static final Kind<String> USER = Kinds.matching(
+                "\\w[\\w.-]{0,31}(:\\w[\\w.-]{0,31})?", "a user, or a user and a group, such as 1000:1000", "1000");
+
+        private static Overrides read(Fields fields) {
+            return new Overrides(
+                    words(fields.values(
+                            "entrypoint", Kinds.TEXT, "Replaces its image's entrypoint, and so that image's command.")),
+                    fields.optional("user", USER, "Replaces its image's user.").orElse(""));
         }
     }
 
@@ -427,7 +444,8 @@ public record ProcessSpec(
                 UpdateOrder.read(fields, role, storage),
                 Ports.read(fields, role),
                 storage,
-                role == Role.TARGET ? Needs.NONE : Needs.read(fields));
+                role == Role.TARGET ? Needs.NONE : Needs.read(fields),
+                role == Role.TARGET ? Overrides.NONE : Overrides.read(fields));
     }
 
     /** A single text with a space is a line for a shell. */
@@ -438,27 +456,31 @@ public record ProcessSpec(
     }
 
     public ProcessSpec withCommand(List<String> other) {
-        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage, needs);
+        return new ProcessSpec(other, env, health, limits, timeouts, updateOrder, ports, storage, needs, overrides);
     }
 
     /** Returns it for a run, such as a service's release command. That has no port and no volumes. */
     public ProcessSpec forRun() {
         return new ProcessSpec(
-                command, env, Health.NONE, limits, timeouts, updateOrder, ports, Storage.NONE, needs);
+                command, env, Health.NONE, limits, timeouts, updateOrder, ports, Storage.NONE, needs, overrides);
     }
 
     /** Adopts an image's health check, unless the file has one. Another command than the image's own may not pass it. */
     public ProcessSpec orCheckOf(Image image) {
-        if (image.check().isEmpty() || health.isHttp() || !health.command.isEmpty() || !command.isEmpty()) {
+        if (image.check().isEmpty()
+                || health.isHttp()
+                || !health.command.isEmpty()
+                || !command.isEmpty()
+                || !overrides.entrypoint.isEmpty()) {
             return this;
         }
         Duration interval = health.interval.equals(Health.INTERVAL) ? Health.INTERVAL_OF_COMMAND : health.interval;
         Health adopted = new Health(health.check, image.check(), interval);
-        return new ProcessSpec(command, env, adopted, limits, timeouts, updateOrder, ports, storage, needs);
+        return new ProcessSpec(command, env, adopted, limits, timeouts, updateOrder, ports, storage, needs, overrides);
     }
 
     public ProcessSpec withPorts(Ports other) {
-        return new ProcessSpec(command, env, health, limits, timeouts, updateOrder, other, storage, needs);
+        return new ProcessSpec(command, env, health, limits, timeouts, updateOrder, other, storage, needs, overrides);
     }
 
     /** Returns whether it uses a key that a node of version 1.0.0 would ignore, and drop from the rows that it writes. */
@@ -468,7 +490,8 @@ public record ProcessSpec(
                 || stopsFirst()
                 || !ports.equals(Ports.NONE)
                 || !storage.equals(Storage.NONE)
-                || !needs.equals(Needs.NONE);
+                || !needs.equals(Needs.NONE)
+                || !overrides.equals(Overrides.NONE);
     }
 
     public boolean stopsFirst() {
@@ -495,6 +518,7 @@ public record ProcessSpec(
      * @param ports null for none
      * @param storage null for none
      * @param needs null for none
+     * @param overrides null for none
      * @param sandbox null for the defaults
      * @param origin null for a {@link PlainProcess}
      */
@@ -515,6 +539,7 @@ public record ProcessSpec(
             @Nullable Ports ports,
             @Nullable Storage storage,
             @Nullable Needs needs,
+            @Nullable Overrides overrides,
             @Nullable Allowance sandbox,
             @Nullable Origin origin) {
         static Stored of(ProcessTemplate template) {
@@ -536,6 +561,7 @@ public record ProcessSpec(
                     spec.ports.equals(Ports.NONE) ? null : spec.ports,
                     spec.storage.equals(Storage.NONE) ? null : spec.storage,
                     spec.needs.equals(Needs.NONE) ? null : spec.needs,
+                    spec.overrides.equals(Overrides.NONE) ? null : spec.overrides,
                     spec.limits.sandbox,
                     template instanceof ReleaseProcess process ? process.origin() : null);
         }
@@ -546,7 +572,7 @@ public record ProcessSpec(
                     env,
                     new Health(
                             health,
- Objects.requireNonNullElse(healthCommand, List.of()),
+                            Objects.requireNonNullElse(healthCommand, List.of()),
                             healthIntervalMillis == null ? Health.INTERVAL : Duration.ofMillis(healthIntervalMillis)),
                     new Limits(memoryBytes, Objects.requireNonNullElse(sandbox, Allowance.DEFAULT)),
                     new Timeouts(
@@ -556,7 +582,8 @@ public record ProcessSpec(
                     Boolean.TRUE.equals(stopsFirst) ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST,
                     Objects.requireNonNullElse(ports, Ports.NONE),
                     Objects.requireNonNullElse(storage, Storage.NONE),
- Objects.requireNonNullElse(needs, Needs.NONE));
+                    Objects.requireNonNullElse(needs, Needs.NONE),
+                    Objects.requireNonNullElse(overrides, Overrides.NONE));
             return origin == null
                     ? new PlainProcess(spec, service, account, directory)
                     : new ReleaseProcess(spec, service, Objects.requireNonNull(account), origin);

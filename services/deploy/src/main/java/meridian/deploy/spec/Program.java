@@ -63,21 +63,29 @@ public record Program(
                 "command",
                 "command is missing; expected a list such as [java, -jar, app.jar]");
         Map<String, String> env = spec.env();
-        env.keySet()
-                .forEach(name -> fields.check(name.matches("[A-Za-z]\\w*"), "env", name + " is not a variable name"));
+        // A shell passes on the variables of a build.
+        String syntax = image.isPresent() ? "[A-Za-z_][\\w.-]*" : "[A-Za-z]\\w*";
+        env.keySet().forEach(name -> fields.check(name.matches(syntax), "env", name + " is not a variable name"));
+        fields.check(
+                image.isPresent() || spec.overrides().equals(ProcessSpec.Overrides.NONE),
+                "",
+                "entrypoint and user are for an image");
         fields.check(
                 Stream.concat(command.stream(), env.values().stream()).noneMatch(text -> text.contains("\0")),
                 "",
                 "a command or a variable has a NUL character");
         fields.check(spec.limits().memoryBytes() >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
-        List<String> secrets =
-                fields.values("secrets", ProcessSpec.VARIABLE, "The secrets that it gets as variables.");
+        List<String> secrets = fields.values("secrets", ProcessSpec.VARIABLE, "The secrets that it gets as variables.");
         ProcessSpec.Needs needs = spec.needs();
         fields.check(
-                image.isPresent() || (needs.files().isEmpty() && needs.secretFiles().isEmpty()),
+                image.isPresent()
+                        || (needs.files().isEmpty() && needs.secretFiles().isEmpty()),
                 "",
                 "files and secret-files are for an image; a build has its own folder");
-        fields.check(needs.builds().size() <= 1, "files", "files: some are hashes of other uploads; name all by their paths");
+        fields.check(
+                needs.builds().size() <= 1,
+                "files",
+                "files: some are hashes of other uploads; name all by their paths");
         needs.secretFiles()
                 .values()
                 .forEach(name -> fields.check(

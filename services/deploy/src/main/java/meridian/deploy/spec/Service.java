@@ -71,12 +71,13 @@ public record Service(
                 "a service with ports needs a health check: remove health: none");
         Function<Tree, ServicePolicy> policy = fields.group(
                 "instances", ServicePolicy::read, "Its size in each region, with the keys of an autoscaling policy.");
-        List<String> regions = Program.regions(fields, inherited);
         boolean hasVolumes = !program.spec().storage().volumes().isEmpty();
+        List<String> regions =
+                Program.regions(fields, hasVolumes ? inherited.stream().limit(1).toList() : inherited);
         fields.check(
                 !hasVolumes || regions.size() <= 1,
                 "regions",
-                "a volume is on one node, so its service needs one region: set the key regions");
+                "a volume is on one node, so its service can have only one region");
         fields.check(
                 program.image() != null || program.spec().storage().temporary().isEmpty(),
                 "temporary",

@@ -2,7 +2,6 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.INVALID;
 
-import java.util.Objects;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -10,7 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import meridian.base.Bytes;
 import meridian.base.DiskReserve;
 import meridian.run.ProcessSpec;
@@ -49,7 +50,12 @@ final class Isolation {
      * @param secrets by their names
      * @param lease see {@link meridian.server.ChildCommand#stoppingItsGroup}
      */
-    record Start(Expansion program, Path directory, Map<String, Bytes> files, Map<String, String> secrets, Optional<Duration> lease) {}
+    record Start(
+            Expansion program,
+            Path directory,
+            Map<String, Bytes> files,
+            Map<String, String> secrets,
+            Optional<Duration> lease) {}
 
     Isolation(Agent agent, Peer peer) {
         this.agent = agent;
@@ -91,7 +97,7 @@ final class Isolation {
         if (running == null) {
             return 0;
         }
-        Optional<String> bytes = running.ask("usage", "", USAGE_TIMEOUT);
+        Optional<String> bytes = running.ask("usage", "", USAGE_TIMEOUT).join();
         if (bytes.isEmpty()) {
             return running.isAlive() ? limit.max() + 1 : 0;
         }
@@ -160,6 +166,14 @@ final class Isolation {
                             + " has several lines, which a container runtime cannot pass: encode it, for example in Base64");
             request.add("variable", name + "=" + value);
         });
+        List<String> entrypoint = spec.overrides().entrypoint();
+        if (!entrypoint.isEmpty()) {
+            request.add("option", "--entrypoint=" + entrypoint.getFirst());
+            entrypoint.stream().skip(1).forEach(word -> request.add("word", word));
+        }
+        if (!spec.overrides().user().isEmpty()) {
+            request.add("option", "--user=" + spec.overrides().user());
+        }
         start.program.command().forEach(word -> request.add("word", word));
         if (spec.health().hasCommand()) {
             spec.health().command().forEach(word -> request.add("health-word", word));
@@ -190,8 +204,16 @@ final class Isolation {
     }
 
     /** Runs the health command, and returns how it has failed. */
-    Optional<String> commandProblem() {
-        Optional<String> report = Objects.requireNonNull(session).ask("health", "", HEALTH_TIMEOUT);
+    Optional<String> commandProblem() throws InterruptedException {
+        Optional<String> report;
+        try {
+            // Unlike join, this lets the instance be stopped meanwhile.
+            report = Objects.requireNonNull(session)
+                    .ask("health", "", HEALTH_TIMEOUT)
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
         if (report.isEmpty()) {
             return Optional.of("its health command has not ended within " + HEALTH_TIMEOUT.toSeconds() + " s");
         }

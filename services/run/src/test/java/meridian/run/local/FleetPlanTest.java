@@ -58,7 +58,8 @@ class FleetPlanTest {
                 order,
                 usual.ports(),
                 usual.storage(),
- usual.needs());
+                usual.needs(),
+                usual.overrides());
         return new PlainProcess(spec, "shop", null, "/");
     }
 
