@@ -134,11 +134,12 @@ class VolumeTest {
     @Tag("long")
     void a_volume_stays_in_the_residency_of_its_application(@TempDir Path backups) {
         try (AppCluster app = new AppCluster("", backupsIn(backups), "eu", "us")) {
-            app.deploy("", "home: eu", "residency: [eu]", service("10MiB", ""));
+            app.deploy("", "home: eu", "survive: none", "residency: [eu]", service("10MiB", ""));
 
             assertThat(app.commands.fails("app volume move shop data n2")).contains("in the application's residency");
-            assertThat(app.commands.run("backup now"))
-                    .containsPattern("volume shop.data is NOT INCLUDED: .*no usable destination");
+            app.commands.run("backup now");
+            assertThat(app.commands.run("backup show " + backups) + app.commands.err())
+                    .containsPattern("shop.data.*no usable destination in its residency");
         }
     }
 
