@@ -92,6 +92,8 @@ class QuotaTest {
         assertThat(app.failToDeploy("one", "jobs: {job: {build: web, command: [id]}}"))
                 .contains("The disk of n1 is too full");
 
+        Await.until("the node to see the full disk", app.cluster.node(0).diskAlarm()::wasNearReserve);
+        assertThat(commands.done("app run shop job -- echo lost")).doesNotContain("lost");
         freeTheDisk();
         start("echo again");
         commands.until("app logs shop", "(?s)lines were dropped, because the disk was nearly full.*again");
