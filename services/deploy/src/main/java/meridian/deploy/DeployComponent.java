@@ -12,6 +12,7 @@ import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.deploy.build.BuildCache;
 import meridian.deploy.command.AppCommands;
+import meridian.deploy.command.ImportCommand;
 import meridian.deploy.command.SecretCommands;
 import meridian.deploy.spec.ProgramsKind;
 import meridian.deploy.spec.QuotaKind;
@@ -71,7 +72,7 @@ public final class DeployComponent implements Component<DeployConfig> {
 
     @Override
     public List<CommandEntry> commands() {
-        return List.of(AppCommands.group(), SecretCommands.group());
+        return List.of(AppCommands.group(), SecretCommands.group(), ImportCommand.entry());
     }
 
     @Override
