@@ -305,7 +305,7 @@ class NodeConfigTest {
                 postgres:
                   {startup: never, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    binaries: [/opt/pg], user: pg, databases-max: 1, connections-max: 2, lag-max: 3s, failover-timeout: 4s,
-                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s, outbound-ports: [8], create-on-connect: true,
+                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s, outbound-ports: [8], extensions: [timescaledb], create-on-connect: true,
                    verify-every: 9s, restore-test-every: 10s}
                 zookeeper:
                   {startup: always, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
@@ -530,6 +530,7 @@ class NodeConfigTest {
                                         Duration.ofSeconds(9),
                                         Duration.ofSeconds(10),
                                         List.of(8),
+                                        List.of("timescaledb"),
                                         true),
                                 new ZooKeeperConfig(
                                         Startup.ALWAYS,
