@@ -98,6 +98,22 @@ class ServerFeaturesTest {
     }
 
     @Test
+    void a_further_command_adds_its_prefixes_unless_they_overlap() {
+        other.request("hello", "3");
+        other.request("client", "tracking", "on", "bcast", "prefix", "a");
+        other.request("client", "tracking", "on", "bcast", "prefix", "b");
+
+        assertThat(other.request("client", "tracking", "on", "bcast", "prefix", "ab"))
+                .asString()
+                .contains("Prefix 'ab' overlaps with the prefix 'a'");
+        assertThat(other.request("client", "tracking", "on")).asString().contains("can't switch BCAST");
+        run("mset a1 1 b1 1");
+        assertThat(List.of(other.read(), other.read()))
+                .asString()
+                .isEqualTo("[[$invalidate, [$a1]], [$invalidate, [$b1]]]");
+    }
+
+    @Test
     void monitoring_tools_get_the_last_save_and_the_memory() {
         run("set k v");
         assertThat(run("lastsave"))

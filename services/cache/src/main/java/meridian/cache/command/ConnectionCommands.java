@@ -2,9 +2,11 @@ package meridian.cache.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.base.Bytes;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
@@ -224,7 +226,13 @@ final class ConnectionCommands {
         if (tracking != null) {
             flags.put("bcast", tracking.broadcast());
             flags.put("optin", tracking.optIn());
+            flags.put(
+                    "caching-yes",
+                    tracking.optIn() && Boolean.TRUE.equals(call.client().keeps()));
             flags.put("optout", tracking.optOut());
+            flags.put(
+                    "caching-no",
+                    tracking.optOut() && Boolean.FALSE.equals(call.client().keeps()));
             flags.put("noloop", tracking.noLoop());
             flags.put(
                     "broken_redirect", tracking.redirect() != 0 && call.cache().client(tracking.redirect()) == null);
@@ -237,7 +245,7 @@ final class ConnectionCommands {
         flags.keySet().forEach(reply::bulk);
         reply.field("redirect", redirect(call.client()));
         reply.bulk("prefixes");
-        reply.bulks(tracking == null ? List.of() : tracking.prefixes());
+        reply.bulks(tracking == null ? List.of() : prefixesOf(tracking));
     }
 
     private static void kill(Call call) {
@@ -327,7 +335,37 @@ final class ConnectionCommands {
         if (optIn && optOut) {
             throw new CommandError("ERR You can't use both OPTIN and OPTOUT");
         }
+        Client.Tracking before = call.client().tracking();
+        if (before != null && before.broadcast() != broadcast) {
+            throw new CommandError("ERR You can't switch BCAST mode on/off before disabling tracking for this client");
+        }
+        // A further command adds its prefixes.
+        if (before != null && !prefixes.isEmpty()) {
+            prefixes.addAll(prefixesOf(before));
+        }
+        requireNoOverlap(prefixes);
         call.track(redirect, broadcast, prefixes, optIn, optOut, noLoop);
         call.reply().ok();
+    }
+
+    /** A broadcast of all keys has the empty prefix. */
+    private static List<byte[]> prefixesOf(Client.Tracking tracking) {
+        return tracking.broadcast() && tracking.prefixes().isEmpty() ? List.of(new byte[0]) : tracking.prefixes();
+    }
+
+    private static void requireNoOverlap(List<byte[]> prefixes) {
+        List<byte[]> sorted = prefixes.stream().sorted(Arrays::compareUnsigned).toList();
+        for (int i = 1; i < sorted.size(); i++) {
+            byte[] shorter = sorted.get(i - 1);
+            byte[] longer = sorted.get(i);
+            if (Bytes.wrap(longer).startsWith(Bytes.wrap(shorter))) {
+                List<String> pair = prefixes.stream()
+                        .filter(each -> Arrays.equals(each, shorter) || Arrays.equals(each, longer))
+                        .map(each -> Bytes.wrap(each).toUtf8().replaceAll("\\p{Cntrl}", " "))
+                        .toList();
+                throw new CommandError("ERR Prefix '" + pair.getFirst() + "' overlaps with the prefix '"
+                        + pair.getLast() + "'. Prefixes for a single client must not overlap.");
+            }
+        }
     }
 }

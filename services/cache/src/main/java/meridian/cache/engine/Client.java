@@ -313,7 +313,7 @@ public final class Client {
 
     /** Its CLIENT CACHING choice for the next command, if any. */
     @Nullable
-    Boolean keeps() {
+    public Boolean keeps() {
         return keeps;
     }
 
