@@ -3,6 +3,7 @@ package meridian.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import meridian.base.Address;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +64,8 @@ class NeighbourTest {
         app.deploy(
                 "", "services: {web: {build: peer, command: [node, peer.js, private-argument], watch: 0s, route: /}}");
         app.commands.done(app.asRoot("apply " + app.write("evil.app", ATTACKER)));
-        Address victim = Address.parse(app.instances("web").getFirst().address());
+        Address victim = Address.parse(
+                Objects.requireNonNull(app.instances("web").getFirst().address()));
         String target = "host=" + victim.host() + "&port=" + victim.port();
         String file = app.get("/env?name=TMPDIR").substring("ok ".length()) + "/private";
         assertThat(app.get("/write?text=1&path=" + file)).isEqualTo("ok");

@@ -56,13 +56,14 @@ class PrivateNetworkTest {
                             == 2);
             for (InstanceStatus each : instances) {
                 assertThat(app.get("/get?url=http://" + each.address() + "/identity"))
-                        .isEqualTo("ok ok " + each.id() + " " + each.address().replace(':', ' '));
+                        .isEqualTo("ok ok " + each.id() + " "
+                                + String.valueOf(each.address()).replace(':', ' '));
             }
             assertThat(app.get("/echo?host=api&port=7&bytes=20000000")).isEqualTo("ok equal");
             assertThat(app.get("/connect?host=api&port=8")).isEqualTo("ECONNREFUSED");
 
             assertThat(output).contains("tcp://127.0.0.1:" + published, "udp://127.0.0.1:" + published);
-            try (Socket socket = new Socket("127.0.0.1", published)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), published)) {
                 socket.getOutputStream().write(Bytes.utf8("hello").array());
                 socket.shutdownOutput();
                 assertThat(socket.getInputStream()).hasContent("hello");

@@ -1,6 +1,7 @@
 package meridian.run.network;
 
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -135,7 +137,9 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
     private Optional<InetSocketAddress> findHere(Address address, Protocol protocol) {
         Attachment attachment = attachments.get(address.host());
         Integer outer = attachment == null ? null : attachment.forwards.get(new Peer.Port(address.port(), protocol));
-        return outer == null ? Optional.empty() : Optional.of(new InetSocketAddress(Surroundings.LOOPBACK, outer));
+        return outer == null
+                ? Optional.empty()
+                : Optional.of(new InetSocketAddress(InetAddress.ofLiteral(Surroundings.LOOPBACK), outer));
     }
 
     /** An application with instances may register only what they could reach themselves. */
@@ -210,7 +214,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
         }
         for (String name : Set.copyOf(applications.keySet())) {
             if (!running.containsKey(name)) {
-                applications.remove(name).serve(List.of(), Map.of());
+                Objects.requireNonNull(applications.remove(name)).serve(List.of(), Map.of());
             }
         }
         Survey.Result known = surveyed;
@@ -344,7 +348,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
             });
             for (String service : Set.copyOf(balancers.keySet())) {
                 if (!services.contains(service)) {
-                    balancers.remove(service).unwatch.run();
+                    Objects.requireNonNull(balancers.remove(service)).unwatch.run();
                 }
             }
             routes = next;

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ final class Relays {
     Map<Address, Integer> serve(Set<Address> addresses) {
         for (Address gone : Set.copyOf(listeners.keySet())) {
             if (!addresses.contains(gone)) {
-                Channel listener = listeners.remove(gone);
+                Channel listener = Objects.requireNonNull(listeners.remove(gone));
                 var _ = listener.eventLoop()
                         .schedule(() -> listener.close(), CLOSE_DELAY.toSeconds(), TimeUnit.SECONDS);
             }

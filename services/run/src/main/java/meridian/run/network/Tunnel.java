@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import meridian.run.network.Tunnels.Type;
+import meridian.run.network.Tunnels.MessageType;
 import meridian.server.PrivateNetwork.Protocol;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +128,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
                 bytes = (ByteBuf) message;
             }
             credit -= weightOf(bytes.readableBytes());
-            send(Type.DATA, ByteBufUtil.getBytes(bytes));
+            send(MessageType.DATA, ByteBufUtil.getBytes(bytes));
         } finally {
             ReferenceCountUtil.release(message);
         }
@@ -148,7 +148,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             hasInputEnded = true;
-            send(Type.END, NOTHING);
+            send(MessageType.END, NOTHING);
             closeIfEnded(context.channel());
         } else if (event instanceof IdleStateEvent) {
             context.close();
@@ -166,7 +166,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
         context.close();
     }
 
-    private void send(Type type, byte[] payload) {
+    private void send(MessageType type, byte[] payload) {
         if (isClosed) {
             return;
         }
@@ -180,12 +180,12 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
     }
 
     private void grantCredit() {
-        send(Type.CREDIT, ByteBuffer.allocate(Integer.BYTES).putInt(owed).array());
+        send(MessageType.CREDIT, ByteBuffer.allocate(Integer.BYTES).putInt(owed).array());
         owed = 0;
     }
 
     /** Any thread may call it, in the order of the messages. */
-    void receive(Type type, int sequence, ByteBuffer payload) {
+    void receive(MessageType type, int sequence, ByteBuffer payload) {
         loop.execute(() -> {
             if (sequence != received++) {
                 abort();
@@ -197,7 +197,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private void handle(Type type, ByteBuffer payload) {
+    private void handle(MessageType type, ByteBuffer payload) {
         Channel channel = socket;
         if (isClosed || channel == null) {
             return;
@@ -279,7 +279,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
 
     private void close() {
         if (!isClosed) {
-            all.send(key, Type.CLOSE, sent++, NOTHING, () -> {}, () -> {});
+            all.send(key, MessageType.CLOSE, sent++, NOTHING, () -> {}, () -> {});
             isClosed = true;
             early.clear();
             all.forget(key);

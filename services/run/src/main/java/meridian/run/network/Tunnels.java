@@ -67,8 +67,10 @@ final class Tunnels {
 
     record Key(NodeId peer, long id) {}
 
-    /** The types of messages. The ordinal is sent. */
-    enum Type {
+    /** A message has the position of its type in this list. */
+    private static final List<MessageType> TYPES = List.of(MessageType.values());
+
+    enum MessageType {
         OPEN_TCP,
         OPEN_UDP,
         DATA,
@@ -110,7 +112,7 @@ final class Tunnels {
         EventLoop loop = sockets.loops().current();
         Key key = new Key(peer, randomness.nextLong());
         Tunnel tunnel = register(key, loop, protocol);
-        Type type = protocol == Protocol.TCP ? Type.OPEN_TCP : Type.OPEN_UDP;
+        MessageType type = protocol == Protocol.TCP ? MessageType.OPEN_TCP : MessageType.OPEN_UDP;
         byte[] request = encode(type, key.id, 0, Bytes.utf8(address.toString()).array());
         CompletableFuture<InetSocketAddress> entrance = new CompletableFuture<>();
         links.call(peer, SERVICE, request, OPEN_TIMEOUT).whenComplete((_, failure) -> {
@@ -181,16 +183,16 @@ final class Tunnels {
 
     private CompletableFuture<byte[]> receive(NodeId from, byte[] request) {
         ByteBuffer message = ByteBuffer.wrap(request);
-        Type type = List.of(Type.values()).get(message.get());
+        MessageType type = TYPES.get(message.get());
         Key key = new Key(from, message.getLong());
         int sequence = message.getInt();
-        if (type == Type.OPEN_TCP || type == Type.OPEN_UDP) {
+        if (type == MessageType.OPEN_TCP || type == MessageType.OPEN_UDP) {
             byte[] address = new byte[message.remaining()];
             message.get(address);
             return accept(
                     key,
                     Address.parse(Bytes.wrap(address).toUtf8()),
-                    type == Type.OPEN_TCP ? Protocol.TCP : Protocol.UDP);
+                    type == MessageType.OPEN_TCP ? Protocol.TCP : Protocol.UDP);
         }
         Tunnel tunnel = open.get(key);
         if (tunnel == null) {
@@ -226,14 +228,14 @@ final class Tunnels {
      * @param onSent runs when it has left this queue
      * @param onFailure runs if it may not have arrived
      */
-    void send(Key key, Type type, int sequence, byte[] payload, Runnable onSent, Runnable onFailure) {
+    void send(Key key, MessageType type, int sequence, byte[] payload, Runnable onSent, Runnable onFailure) {
         outboxes.computeIfAbsent(key.peer, Outbox::new)
                 .add(new Outgoing(Bytes.wrap(encode(type, key.id, sequence, payload)), onSent, onFailure));
     }
 
-    private static byte[] encode(Type type, long id, int sequence, byte[] payload) {
+    private static byte[] encode(MessageType type, long id, int sequence, byte[] payload) {
         return ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + payload.length)
-                .put((byte) type.ordinal())
+                .put((byte) TYPES.indexOf(type))
                 .putLong(id)
                 .putInt(sequence)
                 .put(payload)
