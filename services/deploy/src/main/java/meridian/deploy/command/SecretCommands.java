@@ -120,9 +120,13 @@ public final class SecretCommands {
         @Parameters(paramLabel = "NAME", description = "The name of its variable.")
         private String name = "";
 
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         protected void run(ClusterConnection cluster) {
-            screen.print(DeployApi.SHOW_SECRET.send(cluster, new DeployApi.SecretName(application, name)));
+            String value = DeployApi.SHOW_SECRET.send(cluster, new DeployApi.SecretName(application, name));
+            output.print(() -> value, () -> screen.print(value));
         }
     }
 
