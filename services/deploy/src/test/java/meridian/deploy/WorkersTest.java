@@ -1,7 +1,9 @@
 package meridian.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Path;
 import java.util.List;
 import meridian.run.InstanceStatus;
 import meridian.testkit.Await;
@@ -45,13 +47,14 @@ class WorkersTest {
         assertThat(instances()).isEqualTo(working);
     }
 
-    /** The node's folder, with the builds, is in /tmp here. */
     @Test
     void an_instance_cannot_redirect_the_mounts_of_its_health_command() {
         AppCluster.requireIsolation();
+        Path home = app.cluster.home();
+        assumeTrue(home.startsWith("/tmp"), "it needs a build that is mounted within /tmp");
         app.deploy("", "jobs: {job: {build: web, command: [id]}}");
 
-        assertThat(app.commands.fails(List.of("app", "run", "shop", "job", "--", "mv /tmp/* /tmp/moved")))
+        assertThat(app.commands.fails("app run shop job -- mv /tmp/" + home.getName(1) + " /tmp/moved"))
                 .contains("Device or resource busy");
     }
 
