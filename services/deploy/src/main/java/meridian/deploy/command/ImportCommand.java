@@ -78,7 +78,7 @@ public final class ImportCommand extends BaseCommand implements Runnable {
         String application = name != null
                 ? name
                 : String.valueOf(root.getFileName()).toLowerCase(Locale.ROOT).replace('_', '-');
-        if (!application.matches("[a-z][a-z0-9-]{0,25}")) {
+        if (Releases.nameProblem(application).isPresent()) {
             throw new Failure(
                     Text.printable("\"" + application + "\" is not " + Releases.NAME.expects() + ": set --name."));
         }
