@@ -35,7 +35,7 @@ import meridian.server.Refusal;
 final class Secrets {
     private static final String PREFIX = "secrets/";
 
-    /** The author of a generated secret. No user's name has a colon. */
+    /** This author marks a version as generated, and so as one that may be shown. */
     private static final String GENERATED = "meridian:generated";
 
     private static final int PER_APPLICATION_MAX = 100;
@@ -120,7 +120,7 @@ final class Secrets {
         });
     }
 
-    /** Returns the value of a generated secret. Whoever has set another knows that already. */
+    /** Returns the value of a generated secret. A value that a user has set is never returned. */
     String generatedValue(String application, String name) {
         Version version = row(application, name)
                 .get()

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What must exist before a process starts. {@link ContainerTest} has the files of containers. */
+/** Tests generated secrets and the start order. {@link ContainerTest} tests the files of containers. */
 @Tag("node")
 @EnabledOnOs(OS.LINUX)
 class NeedsTest {

@@ -339,7 +339,7 @@ public record ProcessSpec(
         }
     }
 
-    /** What replaces the settings of an image. Each is empty if the image's applies. */
+    /** These settings replace those of an image. An empty one leaves the image's in effect. */
     public record Overrides(List<String> entrypoint, String user) {
         public static final Overrides NONE = new Overrides(List.of(), "");
 

@@ -181,7 +181,7 @@ public final class BuildStore {
                 false, missingParts(upload.name(), upload.hash(), build), isFirstAttempt ? baseFor(upload) : null);
     }
 
-    /** Of an application's builds, the one with the nearest size is most likely an earlier version of the same files. */
+    /** Returns the application's build with the nearest size, which is most likely an earlier version of the same files. */
     private BuildApi.@Nullable Base baseFor(BuildApi.Begin upload) {
         Optional<String> nearest = others(upload.name(), upload.hash()).entrySet().stream()
                 .filter(each -> each.getValue().complete)

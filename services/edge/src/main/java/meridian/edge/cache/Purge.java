@@ -78,7 +78,7 @@ public record Purge(Set<String> urls, Set<String> prefixes, Set<String> tags, bo
                 soft);
     }
 
-    /** As a gateway would normalize it, with any setting for slashes. */
+    /** Returns the forms that a URL has in the keys of a cache, with each setting for slashes. */
     static Stream<String> spellings(String url) {
         String absolute = url.matches("(?i)https?://.*") ? url : "http://" + url;
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, escaped(absolute));

@@ -95,7 +95,7 @@ public final class Roles {
             DELETE FROM pg_authid WHERE rolname IN
               ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', 'pg_read_all_data', 'pg_write_all_data')""";
 
-    /** Ends the memberships that meet a condition, whoever has granted them. The variable {@code this} is the role in the setting meridian.role. */
+    /** Revokes the memberships that meet a condition, from any grantor. The variable {@code this} is the role in the setting meridian.role. */
     private static final String REVOKE_MEMBERSHIPS = """
             DO $$ DECLARE m record; this regrole := current_setting('meridian.role')::regrole; BEGIN
               FOR m IN SELECT * FROM pg_auth_members WHERE CONDITION LOOP
@@ -112,7 +112,7 @@ public final class Roles {
 
     private static final String REVOKE_FROM_MEMBERS = REVOKE_MEMBERSHIPS.replace("CONDITION", "roleid = this");
 
-    /** Whoever creates a role in SQL may be its member, so that the role could not become a member of theirs. */
+    /** Revokes a role from the admins. Its creator may be a member of it, and making it an admin would then form a cycle. */
     private static final String REVOKE_FROM_ADMINS = REVOKE_MEMBERSHIPS.replace(
             "CONDITION", "roleid = this AND pg_has_role(member, 'meridian_owner', 'MEMBER')");
 
