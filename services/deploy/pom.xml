@@ -60,6 +60,16 @@
           <artifactId>meridian-backup</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-cache</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

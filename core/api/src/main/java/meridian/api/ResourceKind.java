@@ -115,6 +115,11 @@ public abstract class ResourceKind<S, T> {
         return plural;
     }
 
+    /** Returns the sections of other kinds that a {@link Content#RELEASE} refers to. Its declaration has those too. */
+    public List<String> referencedSections() {
+        return List.of();
+    }
+
     /** Returns the keys at the top of application files that it reads. */
     public final List<String> sections() {
         return content() == Content.RELEASE

@@ -67,6 +67,11 @@ public interface ClientProtocol {
         return changed.keySet();
     }
 
+    /** Returns the server for links to its resources, if this node has one. */
+    default Optional<LinkServer> linkServer(NodeContext node) {
+        return Optional.empty();
+    }
+
     /** Returns whether {@code meridian dev} leaves it idle until its first use. */
     default boolean isLazyInDev() {
         return false;

@@ -2,10 +2,14 @@ package meridian.server;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,7 +32,12 @@ public final class PortOwner {
     private static final String LISTENING = "0A";
     private static final int LOCAL_ADDRESS = 1;
     private static final int STATE = 3;
+    private static final int REMOTE_ADDRESS = 2;
+    private static final int USER = 7;
     private static final int INODE = 9;
+
+    /** The kernel may skip a line of its table while other sockets come and go. */
+    private static final int READS_MAX = 3;
 
     private PortOwner() {}
 
@@ -71,6 +81,48 @@ public final class PortOwner {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /**
+     * Returns the id of the user whose socket has connected to a port of this machine. A socket that its process has
+     * closed has none. It blocks for a few milliseconds.
+     */
+    public static OptionalInt userOfClient(InetSocketAddress client, InetSocketAddress server) {
+        String from = inTable(client);
+        String to = inTable(server);
+        for (int i = 0; i < READS_MAX; i++) {
+            try (BufferedReader table = Files.newBufferedReader(Path.of("/proc/self/net/tcp"))) {
+                for (String line = table.readLine(); line != null; line = table.readLine()) {
+                    List<String> fields =
+                            line.contains(from) ? List.of(line.strip().split("\\s+")) : List.of();
+                    if (fields.size() > INODE
+                            && fields.get(LOCAL_ADDRESS).equals(from)
+                            && fields.get(REMOTE_ADDRESS).equals(to)
+                            && !fields.get(INODE).equals("0")) {
+                        return OptionalInt.of(Integer.parseUnsignedInt(fields.get(USER)));
+                    }
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    /** Returns the id of the user who owns a file. */
+    public static int userOfFile(Path file) {
+        try {
+            return (int) Files.getAttribute(file, "unix:uid");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String inTable(InetSocketAddress address) {
+        int host = ByteBuffer.wrap(address.getAddress().getAddress())
+                .order(ByteOrder.nativeOrder())
+                .getInt();
+        return "%08X:%04X".formatted(host, address.getPort());
     }
 
     static Optional<String> find(int port) {

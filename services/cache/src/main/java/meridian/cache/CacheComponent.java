@@ -159,6 +159,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         ApplicationCaches caches = applications.join();
         node.services().offer(CacheClient.class, new ComponentClient(caches));
         node.services().offer(ApplicationCaches.class, caches);
+        node.services().offer(CacheServer.class, server);
         node.api().serve(new PrivateCacheResource(node, config, caches));
 
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));

@@ -4,6 +4,8 @@ import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -18,12 +20,13 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Settings;
 import meridian.cache.script.LibraryStore;
+import meridian.component.LinkServer;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
 
 /** The cache's listener, and the threads that serve its clients and run its shards. */
-final class CacheServer implements AutoCloseable {
+final class CacheServer implements LinkServer, AutoCloseable {
 
     static final int CONNECTIONS_MAX = 10_000;
 
@@ -31,6 +34,8 @@ final class CacheServer implements AutoCloseable {
     private final SlowReaders slow = new SlowReaders();
     private final CacheCluster cacheCluster;
     private final Listener listener;
+    private final EventLoops loops;
+    private final AtomicInteger linkConnections = new AtomicInteger();
 
     /** Creates the shard placement. */
     interface Spreading {
@@ -53,6 +58,7 @@ final class CacheServer implements AutoCloseable {
             Spreading spreading) {
         Sockets sockets = Sockets.alone(
                 Math.min(config.shards(), Runtime.getRuntime().availableProcessors()), EventLoops.Io.AUTO);
+        this.loops = sockets.loops();
         this.threads = new CacheThreads(sockets.loops().all());
         this.listener = listen.apply(sockets);
         // Each thread has its own script cache.
@@ -79,7 +85,7 @@ final class CacheServer implements AutoCloseable {
         boolean insecure = config.port().isOpen();
         listener.accept(client -> {
             cacheCluster.use();
-            Connection.open(client, cacheCluster, slow, insecure);
+            Connection.open(client, cacheCluster, slow, insecure, Optional.empty());
         });
     }
 
@@ -99,7 +105,20 @@ final class CacheServer implements AutoCloseable {
     }
 
     int connections() {
-        return listener.connections();
+        return listener.connections() + linkConnections.get();
+    }
+
+    @Override
+    public EventLoops loops() {
+        return loops;
+    }
+
+    @Override
+    public void serve(Listener.Client client, Link link) {
+        linkConnections.incrementAndGet();
+        client.channel().closeFuture().addListener(_ -> linkConnections.decrementAndGet());
+        cacheCluster.use();
+        Connection.open(client, cacheCluster, slow, false, Optional.of(link.caller()));
     }
 
     CacheThreads threads() {

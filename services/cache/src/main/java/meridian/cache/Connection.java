@@ -10,6 +10,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
@@ -38,23 +39,35 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private @Nullable ClientHandler conversation;
     private boolean flushScheduled;
 
-    private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
-        this.origin = client.channel().remoteAddress() instanceof InetSocketAddress remote
+    private Connection(
+            Channel channel, CacheCluster cacheCluster, SlowReaders slow, Caller caller, ClientOrigin origin) {
+        this.channel = channel;
+        this.cacheCluster = cacheCluster;
+        this.slow = slow;
+        this.caller = caller;
+        this.origin = origin;
+    }
+
+    /**
+     * @param insecure whether remote clients are treated as local ones
+     * @param ofLink the login of a client that has come through a link
+     */
+    static void open(
+            Listener.Client client,
+            CacheCluster cacheCluster,
+            SlowReaders slow,
+            boolean insecure,
+            Optional<Caller> ofLink) {
+        ClientOrigin origin = client.channel().remoteAddress() instanceof InetSocketAddress remote
                 ? new ClientOrigin(
                         remote.getAddress().getHostAddress() + ":" + remote.getPort(),
                         insecure || remote.getAddress().isLoopbackAddress(),
-                        "")
+                        "",
+                        ofLink.isPresent())
                 : new ClientOrigin("", insecure, "");
-        this.slow = slow;
-        this.channel = client.channel();
-        this.cacheCluster = cacheCluster;
-        this.caller =
-                client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.ANONYMOUS);
-    }
-
-    /** @param insecure whether remote clients are treated as local ones */
-    static void open(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
-        Connection connection = new Connection(client, cacheCluster, slow, insecure);
+        Caller caller = ofLink.or(() -> client.certificateName().map(Caller.Certified::new))
+                .orElse(Caller.ANONYMOUS);
+        Connection connection = new Connection(client.channel(), cacheCluster, slow, caller, origin);
         client.channel().config().setAutoRead(false);
         client.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         client.channel().pipeline().addLast(connection);

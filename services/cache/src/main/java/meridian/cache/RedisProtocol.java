@@ -9,12 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.Caller;
 import meridian.api.Releases;
 import meridian.base.Address;
 import meridian.component.ClientProtocol;
+import meridian.component.LinkServer;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
 
@@ -73,6 +75,11 @@ final class RedisProtocol implements ClientProtocol {
                     "file:" + tls.authorities().toAbsolutePath());
         });
         return properties;
+    }
+
+    @Override
+    public Optional<LinkServer> linkServer(NodeContext node) {
+        return node.services().find(CacheServer.class).map(LinkServer.class::cast);
     }
 
     @Override

@@ -64,6 +64,11 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                                 + " has a key that older nodes would ignore: upgrade all nodes, and run `meridian upgrade finish`");
             }
         }
+        next.processes().forEach((name, process) -> {
+            if (!process.spec().needs().links().isEmpty()) {
+                isolationGap(next.regionsOf(name)).ifPresent(gap -> problems.add(name + " cannot have links: " + gap));
+            }
+        });
         for (Service service : next.services().values()) {
             attempt(
                     problems,

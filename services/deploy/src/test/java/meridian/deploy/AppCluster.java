@@ -21,6 +21,7 @@ import meridian.registry.RegistryComponent;
 import meridian.run.InstanceStatus;
 import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
+import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
@@ -39,8 +40,11 @@ final class AppCluster implements AutoCloseable {
 
     /** @param settings more sections of the nodes' configuration */
     AppCluster(String process, String settings, String... regions) {
-        this.cluster = TestCluster.inRegions(regions)
-                .with(ClusterCommands.REQUIRED)
+        this(TestCluster.inRegions(regions), process, settings);
+    }
+
+    AppCluster(ClusterBuilder nodes, String process, String settings) {
+        this.cluster = nodes.with(ClusterCommands.REQUIRED)
                 .with(
                         new FilesComponent(),
                         new RegistryComponent(),

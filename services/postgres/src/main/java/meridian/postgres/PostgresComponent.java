@@ -21,6 +21,7 @@ import meridian.component.Chart;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
+import meridian.component.LinkServer;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
@@ -29,6 +30,7 @@ import meridian.postgres.RunningPostgres.Details;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.command.LibpqVariables;
 import meridian.postgres.command.SqlCommands;
+import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
@@ -190,6 +192,11 @@ public final class PostgresComponent implements Component<PostgresConfig> {
                     .all()
                     .forEach(database ->
                             Truncation.run(host.require(database.id()).data()));
+        }
+
+        @Override
+        public Optional<LinkServer> linkServer(NodeContext node) {
+            return node.services().find(Frontend.class).map(LinkServer.class::cast);
         }
 
         @Override

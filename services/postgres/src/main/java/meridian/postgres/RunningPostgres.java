@@ -71,6 +71,9 @@ final class RunningPostgres implements RunningComponent {
             frontend.update();
         }
         node.services().offer(Provisioning.class, provisioning);
+        if (config.enabled()) {
+            node.services().offer(Frontend.class, frontend);
+        }
         new SqlOperations(provisioning, frontend).register();
         this.activation = node.jobs().every("activate", IDLE_INTERVAL, this::activate);
         this.subscriptions = List.of(

@@ -280,13 +280,15 @@ public record ProcessSpec(
      * @param secretFiles the secrets that its container has as files, by their paths there
      * @param generatedSecrets their lengths, by name
      * @param after the services that must have a ready instance
+     * @param links in the order of the file
      */
     public record Needs(
             Map<String, String> files,
             Map<String, String> secretFiles,
             Map<String, Integer> generatedSecrets,
-            List<String> after) {
-        public static final Needs NONE = new Needs(Map.of(), Map.of(), Map.of(), List.of());
+            List<String> after,
+            List<Link> links) {
+        public static final Needs NONE = new Needs(Map.of(), Map.of(), Map.of(), List.of(), List.of());
         public static final String FILES = "files";
 
         private static final int FILES_MAX = 64;
@@ -322,7 +324,8 @@ public record ProcessSpec(
                     files,
                     secretFiles,
                     generated,
-                    fields.values("after", Kinds.NAME, "The services that must be ready before it starts."));
+                    fields.values("after", Kinds.NAME, "The services that must be ready before it starts."),
+ Link.read(fields));
         }
 
         /** Returns the hashes of the builds that have its files. A valid process has at most one. */

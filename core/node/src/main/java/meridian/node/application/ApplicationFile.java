@@ -235,6 +235,9 @@ public final class ApplicationFile {
                 }
             }
         }
+        for (Tree referenced : content.only(kind.referencedSections()).entries().values()) {
+            sections = sections.with(referenced);
+        }
         return sections;
     }
 

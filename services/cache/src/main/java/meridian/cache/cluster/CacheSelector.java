@@ -126,7 +126,7 @@ public final class CacheSelector {
                 return;
             }
             if (user == null) {
-                user = readUser();
+                user = client.origin().isLinked() ? Caller.nameOf(caller) : readUser();
             }
             if (user != null) {
                 connect(user);

@@ -191,6 +191,7 @@ final class ForwardingProxy {
                         .text(client.origin().address())
                         .bool(client.origin().isLocal())
                         .text(CallerText.format(caller))
+                        .bool(client.origin().isLinked())
                         .toArray(),
                 0);
         return next;
@@ -217,8 +218,15 @@ final class ForwardingProxy {
         Visitor visitor = new Visitor(from, in.varint());
         int kind = in.u8();
         if (kind == OPEN) {
+            int shard = in.number();
+            String address = in.text();
+            boolean isLocal = in.bool();
+            String caller = in.text();
+            // Nodes of version 1.0.0 have no links.
+            boolean isLinked = in.hasMore() && in.bool();
             visitors.put(
-                    visitor, new RemoteLine(visitor, in.number(), new ClientOrigin(in.text(), in.bool(), from.name())));
+                    visitor,
+                    new RemoteLine(visitor, shard, new ClientOrigin(address, isLocal, from.name(), isLinked), caller));
         }
         RemoteLine line = visitors.get(visitor);
         if (line != null) {
@@ -234,6 +242,7 @@ final class ForwardingProxy {
     private final class RemoteLine extends Pieces implements Session.Line {
         private final Visitor visitor;
         private final ClientOrigin origin;
+        private final String callerText;
         private final List<CompletableFuture<byte[]>> unanswered = new ArrayList<>();
 
         /** The input that has arrived before the session. It is not acknowledged yet, and counts as client memory. */
@@ -245,10 +254,11 @@ final class ForwardingProxy {
         private boolean closed;
         private @Nullable Session session;
 
-        RemoteLine(Visitor visitor, int shard, ClientOrigin origin) {
+        RemoteLine(Visitor visitor, int shard, ClientOrigin origin, String callerText) {
             super(visitor.from, BACK, visitor.id, shard);
             this.visitor = visitor;
             this.origin = origin;
+            this.callerText = callerText;
         }
 
         CompletableFuture<byte[]> handle(int kind, ByteReader in, byte[] message) {
@@ -263,7 +273,7 @@ final class ForwardingProxy {
                 session().run();
                 return taken();
             } else if (shard < caches.size()) {
-                open(CallerText.parse(in.text()), OPEN_RETRIES);
+                open(CallerText.parse(callerText), OPEN_RETRIES);
             } else {
                 close();
             }

@@ -383,12 +383,18 @@ public final class Call {
         client.setReplyMode(ReplyMode.ON);
         client.use(cache.database(0));
         client.setName("");
-        client.setCaller(Caller.ANONYMOUS);
+        if (!client.outlet().origin().isLinked()) {
+            client.setCaller(Caller.ANONYMOUS);
+        }
         client.speak(false);
     }
 
     /** Authenticates the client, possibly asynchronously. */
     public void login(String user, String secret, Consumer<Reply> welcome) {
+        if (client.outlet().origin().isLinked()) {
+            welcome.accept(client.reply());
+            return;
+        }
         Consumer<Consumer<Reply>> goOn = cache.pause(client);
         cache.rules()
                 .login(

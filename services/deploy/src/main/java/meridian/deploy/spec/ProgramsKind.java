@@ -1,5 +1,9 @@
 package meridian.deploy.spec;
 
+import java.util.ArrayList;
+import java.util.Optional;
+import meridian.run.Link;
+import meridian.server.config.InvalidConfigException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
@@ -28,6 +32,9 @@ import meridian.server.config.YamlText;
 public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
     public static final ProgramsKind KIND = new ProgramsKind();
 
+    private static final String DATABASES = "databases";
+    private static final String CACHE = "cache";
+
     private ProgramsKind() {
         super("services and jobs", "services and jobs", Releases.PERMISSION, NoStatus.class);
     }
@@ -47,20 +54,45 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
         return Programs.schema();
     }
 
+    @Override
+    public List<String> referencedSections() {
+        return List.of(DATABASES, CACHE);
+    }
+
     /** Each service and job gets its regions as a key, so that a change of the placement is a difference. */
     @Override
     public EmbeddedFile parse(Declaration declaration) {
+        Tree file = declaration.settings();
+        Tree sections = file.without(referencedSections());
         List<String> regions = TargetKind.regionsOfProcesses(declaration.inherited(), declaration.sites());
-        Programs programs = Programs.parse(declaration.name(), declaration.settings(), regions);
+        Programs programs = Programs.parse(declaration.name(), sections, regions);
         programs.processes().keySet().forEach(name -> TargetKind.requireAllowed(programs.regionsOf(name), declaration));
-        List<String> used = declaration.settings().entries().values().stream()
+        List<InvalidConfigException.Problem> problems = new ArrayList<>();
+        programs.processes().forEach((name, process) -> {
+            Tree keys = sections.get(programs.services().containsKey(name) ? Programs.SERVICES : Programs.JOBS).get(name);
+            for (Link link : process.spec().needs().links()) {
+                problemOf(link, file, programs).map(keys.get(Link.KEY)::problem).ifPresent(problems::add);
+            }
+        });
+        InvalidConfigException.throwIfAny(problems);
+        List<String> used = sections.entries().values().stream()
                 .filter(section -> !section.entries().isEmpty())
                 .map(Tree::key)
                 .toList();
-        return new EmbeddedFile(declaration
-                .settings()
-                .only(used)
+        return new EmbeddedFile(sections.only(used)
                 .map(section -> section.map(keys -> keys.with("regions", Json.tree(programs.regionsOf(keys.key()))))));
+    }
+
+    private static Optional<String> problemOf(Link link, Tree file, Programs programs) {
+        if (programs.services().containsKey(link.host())) {
+            return Optional.of(link.host() + " is the name of a service");
+        }
+        if (link.leadsToCache()) {
+            return file.has(CACHE) ? Optional.empty() : Optional.of("the file has no section cache");
+        }
+        return file.get(DATABASES).has(link.database())
+                ? Optional.empty()
+                : Optional.of("the file has no database " + link.database());
     }
 
     @Override

@@ -2,20 +2,26 @@ package meridian.postgres.proxy;
 
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.access.Caller;
 import meridian.base.Formats;
+import meridian.component.LinkServer;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.server.Login;
+import meridian.server.EventLoops;
+import meridian.server.Listener;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 
 /** The read-write port and the read-only port. The database's name in a client's startup message selects the {@link Destination}. */
-public final class Frontend implements Handshake.Acceptor, AutoCloseable {
+public final class Frontend implements Handshake.Acceptor, LinkServer, AutoCloseable {
     /** A new connection waits for a failover to finish. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(8);
 
@@ -26,7 +32,8 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
     private final Pools pools;
     private final Servers servers;
     private final Logins logins;
-    private List<Handshake.Port> ports = List.of();
+    private final AtomicInteger linkConnections = new AtomicInteger();
+    private List<Listener> ports = List.of();
 
     /** The databases within the servers. The methods block. */
     public interface Servers {
@@ -49,13 +56,11 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
     }
 
     public synchronized int connections() {
-        return ports.stream().mapToInt(port -> port.listener().connections()).sum();
+        return ports.stream().mapToInt(Listener::connections).sum() + linkConnections.get();
     }
 
     public synchronized Optional<String> bindError() {
-        return ports.stream()
-                .flatMap(port -> port.listener().bindError().stream())
-                .findFirst();
+        return ports.stream().flatMap(port -> port.bindError().stream()).findFirst();
     }
 
     /** Listens while there is a database or a client may create one, and closes the connections that are outdated. */
@@ -70,12 +75,54 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
         router.closeOutdated();
     }
 
-    private Handshake.Port listen(PortConfig address, Backends.Purpose purpose) {
-        return new Handshake.Port(
-                        node.listeners().bind(address, config.connectionsMax()),
-                        purpose,
-                        address.tls().isPresent())
-                .serve(this);
+    private Listener listen(PortConfig address, Backends.Purpose purpose) {
+        Listener listener = node.listeners().bind(address, config.connectionsMax());
+        Handshake.Port port = new Handshake.Port(purpose, address.tls().map(_ -> listener));
+        listener.acceptBeforeTls(client -> port.serve(client, this));
+        return listener;
+    }
+
+    @Override
+    public EventLoops loops() {
+        return node.loops();
+    }
+
+    @Override
+    public void serve(Listener.Client client, LinkServer.Link link) {
+        linkConnections.incrementAndGet();
+        client.channel().closeFuture().addListener(_ -> linkConnections.decrementAndGet());
+        new Handshake.Port(Backends.Purpose.READ_WRITE, Optional.empty()).serve(client, new LinkAcceptor(link));
+    }
+
+    /** Replaces the user of a link's clients, and keeps them within its server. */
+    private final class LinkAcceptor implements Handshake.Acceptor {
+        private final LinkServer.Link link;
+
+        LinkAcceptor(LinkServer.Link link) {
+            this.link = link;
+        }
+
+        @Override
+        public boolean needsPassword(Handshake.Hello hello) {
+            return false;
+        }
+
+        @Override
+        public Handshake.Relay connect(Handshake.Hello hello, Optional<String> password) {
+            Map<String, String> parameters = new LinkedHashMap<>(hello.parameters());
+            parameters.put("user", Caller.nameOf(link.caller()));
+            String server = link.resource();
+            boolean isMain =
+                    hello.database().equals(link.alias()) || hello.database().equals(server);
+            parameters.put("database", isMain ? server : server + "." + hello.database());
+            return connectAs(
+                    new Handshake.Hello(hello.client(), hello.purpose(), hello.version(), parameters), link.caller());
+        }
+
+        @Override
+        public Handshake.Relay cancel(Channel client, byte[] key) {
+            return router.cancel(client, key);
+        }
     }
 
     @Override
@@ -85,7 +132,10 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
 
     @Override
     public Handshake.Relay connect(Handshake.Hello hello, Optional<String> password) {
-        Caller caller = logins.authenticate(hello, password);
+        return connectAs(hello, logins.authenticate(hello, password));
+    }
+
+    private Handshake.Relay connectAs(Handshake.Hello hello, Caller caller) {
         boolean isPooled = hello.database().endsWith(Destination.POOLER);
         Destination destination = resolve(
                 hello,
@@ -203,7 +253,7 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        ports.forEach(port -> port.listener().close());
+        ports.forEach(Listener::close);
         ports = List.of();
     }
 }

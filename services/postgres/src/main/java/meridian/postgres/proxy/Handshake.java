@@ -62,11 +62,10 @@ final class Handshake extends ByteToMessageDecoder {
         Relay cancel(Channel client, byte[] key);
     }
 
-    record Port(Listener listener, Backends.Purpose purpose, boolean tls) {
-        Port serve(Acceptor acceptor) {
-            listener.acceptBeforeTls(
-                    client -> client.channel().pipeline().addLast(new Handshake(acceptor, this, client)));
-            return this;
+    /** @param tls the listener that encrypts its connections; empty for a port without TLS */
+    record Port(Backends.Purpose purpose, Optional<Listener> tls) {
+        void serve(Listener.Client client, Acceptor acceptor) {
+            client.channel().pipeline().addLast(new Handshake(acceptor, this, client));
         }
     }
 
@@ -137,14 +136,14 @@ final class Handshake extends ByteToMessageDecoder {
             // An attacker may have put plaintext after it.
             SqlState.PROTOCOL_VIOLATION.unless(
                     !more && !encrypted && ++negotiations <= NEGOTIATIONS_MAX, "unexpected encryption request");
-            negotiate(code == SSL_REQUEST && port.tls());
+            negotiate(code == SSL_REQUEST && port.tls().isPresent());
         } else if (code == CANCEL_REQUEST) {
             byte[] key = ByteBufUtil.getBytes(body);
             relay(() -> acceptor.cancel(client.channel(), key));
         } else {
             SqlState.PROTOCOL_VIOLATION.unless(code >> 16 == 3, "unsupported frontend protocol");
             SqlState.INVALID_AUTHORIZATION.unless(
-                    encrypted || !port.tls(), "this port requires TLS: connect with sslmode=verify-full");
+                    encrypted || port.tls().isEmpty(), "this port requires TLS: connect with sslmode=verify-full");
             version = code;
             parameters = parameters(strings(body));
             if (acceptor.needsPassword(hello())) {
@@ -160,7 +159,7 @@ final class Handshake extends ByteToMessageDecoder {
         client.channel().writeAndFlush(Unpooled.wrappedBuffer(new byte[] {(byte) (tls ? 'S' : 'N')}));
         if (tls) {
             client.channel().pipeline().remove(this);
-            port.listener().startTls(client, secured -> {
+            port.tls().orElseThrow().startTls(client, secured -> {
                 Handshake next = new Handshake(acceptor, port, secured);
                 next.encrypted = true;
                 secured.channel().pipeline().addLast(next);

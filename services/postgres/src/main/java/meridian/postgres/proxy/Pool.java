@@ -104,7 +104,8 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
                 new Address(LOOPBACK, 0),
                 Optional.empty(),
                 config.connectionsMax());
-        new Handshake.Port(upstream, Backends.Purpose.READ_WRITE, false).serve(this);
+        upstream.accept(
+                client -> new Handshake.Port(Backends.Purpose.READ_WRITE, Optional.empty()).serve(client, this));
         this.supervisor = Supervisor.start(
                 new Supervisor.Settings("pgbouncer", MEMORY_BYTES_MAX, POLL_INTERVAL),
                 this,

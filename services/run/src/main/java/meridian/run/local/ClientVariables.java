@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
+import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.api.Releases;
 import meridian.base.Address;
@@ -26,6 +27,7 @@ import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
+import meridian.run.Link;
 import meridian.run.ProcessRuntime;
 import meridian.run.ReleaseInputs;
 import meridian.server.Refusal;
@@ -54,19 +56,24 @@ final class ClientVariables {
         this.title = ProcessRuntime.TOKEN_TITLE + node.cluster().self().node().name();
     }
 
-    /** @param files that the variables name, by their names in the instance's folder */
-    record Result(Map<String, String> variables, Map<String, Bytes> files) {
-        static final Result NONE = new Result(Map.of(), Map.of());
+    /**
+     * @param files that the variables name, by their names in the instance's folder
+     * @param caller whom the variables log in
+     */
+    record Result(Map<String, String> variables, Map<String, Bytes> files, Caller caller) {
+        static final Result NONE = new Result(Map.of(), Map.of(), Caller.UNAUTHENTICATED);
     }
 
     /**
+     * @param links the variables of a protocol lead to the first of its links
      * @param known the instance's other variables
      * @param folder in which the instance will find the files
      */
-    Result of(String user, String host, Map<String, String> known, Path folder) {
+    Result of(String user, String host, List<Link> links, Map<String, String> known, Path folder) {
         NodeReport report = node.report();
         List<NodeReport.Port> ports = report.ports();
-        Optional<ClientProtocol.Login> login = login(user);
+        Optional<ApiToken.Issued> token = tokenOf(user);
+        Optional<ClientProtocol.Login> login = token.map(issued -> new ClientProtocol.Login(user, issued.secret()));
         Map<String, String> variables = new HashMap<>();
         Optional<Path> authorities = Optional.empty();
         if (ports.stream().anyMatch(NodeReport.Port::tls)) {
@@ -77,6 +84,10 @@ final class ClientVariables {
         for (Component<?> component : report.components()) {
             component.protocol().ifPresent(protocol -> selected.putAll(protocol.selection(permissions)));
         }
+        links.stream()
+                .filter(link -> !link.leadsToCache())
+                .findFirst()
+                .ifPresent(link -> selected.put("PGDATABASE", link.database()));
         selected.putAll(known);
         ClientProtocol.Instance instance = new ClientProtocol.Instance(host, selected, authorities);
         Optional<TrustFiles> trust = authorities.map(file ->
@@ -89,9 +100,13 @@ final class ClientVariables {
                     continue;
                 }
                 ClientProtocol protocol = component.protocol().orElseThrow();
+                Optional<Address> linked = links.stream()
+                        .filter(link -> link.component().equals(component.name()))
+                        .map(link -> new Address(link.host(), link.port()))
+                        .findFirst();
                 ClientProtocol.Target target = new ClientProtocol.Target(
-                        List.of(reachable(Address.parse(port.listen()))),
-                        port.tls() ? tls : Optional.empty(),
+                        List.of(linked.orElseGet(() -> reachable(Address.parse(port.listen())))),
+                        port.tls() && linked.isEmpty() ? tls : Optional.empty(),
                         login,
                         Releases.applicationOf(user),
                         Optional.of(instance));
@@ -100,7 +115,9 @@ final class ClientVariables {
             }
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
-        return new Result(variables, trust.map(TrustFiles::contents).orElse(Map.of()));
+        Caller caller =
+                token.isPresent() ? new Caller.Token(user, token.get().token().id()) : new Caller.Certified(user);
+        return new Result(variables, trust.map(TrustFiles::contents).orElse(Map.of()), caller);
     }
 
     private List<Permission> permissionsOf(String user) {
@@ -161,7 +178,7 @@ final class ClientVariables {
                 .toAbsolutePath();
     }
 
-    private synchronized Optional<ClientProtocol.Login> login(String user) {
+    private synchronized Optional<ApiToken.Issued> tokenOf(String user) {
         Access access = node.access().state();
         if (!access.enabled()) {
             return Optional.empty();
@@ -175,8 +192,7 @@ final class ClientVariables {
             retired.add(last.token().id());
             tokens.remove(user);
         }
-        return Optional.of(new ClientProtocol.Login(
-                user, tokens.computeIfAbsent(user, this::createToken).secret()));
+        return Optional.of(tokens.computeIfAbsent(user, this::createToken));
     }
 
     private boolean isRetired(ApiToken token) {

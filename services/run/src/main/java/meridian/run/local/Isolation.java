@@ -2,6 +2,7 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.INVALID;
 
+import meridian.server.PortOwner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -46,14 +47,13 @@ final class Isolation {
 
     /**
      * @param directory its build, which is its working directory unless it has an image
-     * @param files by their names in {@link #FILES}
      * @param secrets by their names
      * @param lease see {@link meridian.server.ChildCommand#stoppingItsGroup}
      */
     record Start(
             Expansion program,
             Path directory,
-            Map<String, Bytes> files,
+            ClientVariables.Result clients,
             Map<String, String> secrets,
             Optional<Duration> lease) {}
 
@@ -107,7 +107,7 @@ final class Isolation {
     }
 
     Child start(Sandbox sandbox, Start start, Runnable confirm) throws IOException, InterruptedException {
-        InstanceNetwork.Attachment attachment = agent.network.attach(peer, () -> agent.assignPort(sandbox));
+        InstanceNetwork.Attachment attachment = agent.network.attach(peer, () -> agent.assignPort(sandbox), start.clients.caller(), PortOwner.userOfFile(agent.runner.folder()));
         sandbox.onEnd(attachment::close);
         return sandbox.delegate(
                 confinement -> {
@@ -157,7 +157,7 @@ final class Isolation {
     }
 
     private void addProgram(RunnerRequest request, Confinement confinement, Start start) {
-        start.files.forEach((name, content) -> request.add("file", name, content));
+        start.clients.files().forEach((name, content) -> request.add("file", name, content));
         start.program.variables().forEach((name, value) -> {
             Refusal.unless(
                     image.isEmpty() || (!value.contains("\n") && !value.contains("\r")),

@@ -141,12 +141,13 @@ final class Launch {
         }
     }
 
-    /** An image or a volume always needs the runner. A build can do without, unless the node's configuration forbids that. */
+    /** An image, a volume or a link always needs the runner. A build can do without, unless the node's configuration forbids that. */
     private boolean isIsolated(boolean runsOnce) {
         Optional<String> problem = agent.runner.problem();
         boolean hasVolumes = !runsOnce && !spec.storage().volumes().isEmpty();
         if (template.image().isPresent()
                 || hasVolumes
+                || !spec.needs().links().isEmpty()
                 || agent.config.isolation() == ProcessConfig.Isolation.REQUIRED) {
             Refusal.unless(problem.isEmpty(), REFUSED, "its node cannot isolate it: " + problem.orElse(""));
             return true;
@@ -260,6 +261,7 @@ final class Launch {
         return agent.clientVariables.of(
                 account,
                 host,
+                spec.needs().links(),
                 Expansion.of(spec, known).variables(),
                 isolation.isPresent() ? Isolation.FILES : temporary);
     }
@@ -362,7 +364,7 @@ final class Launch {
         Child started;
         if (isolation.isPresent()) {
             Isolation.Start request = new Isolation.Start(
-                    withInherited(expanded), inputs.directory, inputs.clients.files(), inputs.secrets, lease);
+                    withInherited(expanded), inputs.directory, inputs.clients, inputs.secrets, lease);
             started = isolation.get().start(sandbox, request, confirm);
         } else {
             ProcessBuilder builder = builder(expanded, lease);

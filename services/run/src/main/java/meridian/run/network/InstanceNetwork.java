@@ -1,5 +1,9 @@
 package meridian.run.network;
 
+import meridian.access.Caller;
+import meridian.run.Link;
+import meridian.server.PortOwner;
+import java.util.OptionalInt;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -188,14 +192,27 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
      * Gives a process of this node its place in the network, until the result is closed. It blocks.
      *
      * @param freePort returns a port of the machine for each of the process's
+     * @param caller the login of its links
+     * @param user the id of the machine's user whose sockets carry its connections
      */
-    public Attachment attach(Peer peer, IntSupplier freePort) {
+    public Attachment attach(Peer peer, IntSupplier freePort, Caller caller, int user) {
         Attachment attachment = new Attachment(peer, freePort);
         Survey.Result current = survey.take();
         synchronized (this) {
             surveyed = current;
             attachments.put(peer.host(), attachment);
             try {
+                Application application = applications.computeIfAbsent(peer.application(), _ -> new Application());
+                for (Link link : peer.process().spec().needs().links()) {
+                    attachment.links.put(
+                            new Address(Peer.hostOfService(link.host()), link.port()),
+                            new LinkPort(
+                                    node,
+                                    link,
+                                    caller,
+                                    (client, server) -> PortOwner.userOfClient(client, server).equals(OptionalInt.of(user)),
+                                    application.linkConnections));
+                }
                 update(peer.application(), List.of(attachment), current);
             } catch (RuntimeException e) {
                 attachment.close();
@@ -235,6 +252,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
             Map<Address, Integer> redirects = new HashMap<>();
             surroundings.onLoopback().forEach((address, served) -> redirects.put(address, served.port()));
             redirects.putAll(relays);
+            attachment.links.forEach((address, link) -> redirects.put(address, link.port()));
             // Its own ports take precedence on the loopback address.
             redirects
                     .keySet()
@@ -251,6 +269,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
         StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n" + own.host() + " " + hostNameOf(own) + "\n");
         Set<String> names = new TreeSet<>();
         members.stream().filter(each -> each.mainPort() > 0).forEach(each -> names.add(each.service()));
+        own.process().spec().needs().links().forEach(link -> names.add(link.host()));
         names.forEach(name -> hosts.append(Peer.hostOfService(name) + " " + name + "\n"));
         return hosts.toString();
     }
@@ -269,6 +288,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
     public final class Attachment implements AutoCloseable {
         private final Peer peer;
         private final Map<Peer.Port, Integer> forwards = new LinkedHashMap<>();
+        private final Map<Address, LinkPort> links = new ConcurrentHashMap<>();
         private Settings settings = new Settings("", "");
         private Consumer<Settings> listener = _ -> {};
 
@@ -304,6 +324,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
         @Override
         public void close() {
             attachments.remove(peer.host(), this);
+            links.values().forEach(LinkPort::close);
             changed();
         }
     }
@@ -311,6 +332,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
     /** What this node keeps for an application while it has a process here. */
     private final class Application {
         private final Relays relays = new Relays(sockets, InstanceNetwork.this, this::destinationsOf);
+        private final AtomicInteger linkConnections = new AtomicInteger();
         private final Map<String, Balancer> balancers = new HashMap<>();
         private volatile Map<Address, Supplier<List<Address>>> routes = Map.of();
 

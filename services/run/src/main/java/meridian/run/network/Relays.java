@@ -90,9 +90,7 @@ final class Relays {
             reset(client);
             return;
         }
-        // A client that ends its output at once is read although reading is off, so its input waits here.
-        EarlyInput input = new EarlyInput();
-        client.pipeline().addLast(input);
+        EarlyInput input = EarlyInput.of(client);
         connect(
                 client,
                 input,
@@ -124,7 +122,8 @@ final class Relays {
                         if (!connected.isSuccess()) {
                             connect(client, input, candidates);
                         } else if (client.isActive()) {
-                            input.passTo(new RelayHandler(connected.channel()), client);
+                            input.passOn(
+                                    client, () -> client.pipeline().addLast(new RelayHandler(connected.channel())));
                         } else {
                             connected.channel().close();
                         }
@@ -140,9 +139,16 @@ final class Relays {
         }
     }
 
-    /** Keeps the events of a client until it has been connected. */
-    private static final class EarlyInput extends ChannelInboundHandlerAdapter {
+    /** Keeps the events of a client until it has been connected. One that ends its output at once is read although reading is off. */
+    static final class EarlyInput extends ChannelInboundHandlerAdapter {
         private final List<Object> events = new ArrayList<>();
+
+        static EarlyInput of(Channel client) {
+            EarlyInput input = new EarlyInput();
+            client.config().setAutoRead(false);
+            client.pipeline().addLast(input);
+            return input;
+        }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -165,8 +171,11 @@ final class Relays {
             context.close();
         }
 
-        void passTo(RelayHandler relay, Channel client) {
-            client.pipeline().replace(this, null, relay);
+        /** @param addHandlers may turn reading off again */
+        void passOn(Channel client, Runnable addHandlers) {
+            client.pipeline().remove(this);
+            client.config().setAutoRead(true);
+            addHandlers.run();
             for (Object event : events) {
                 if (event instanceof ByteBuf) {
                     client.pipeline().fireChannelRead(event);
@@ -175,7 +184,6 @@ final class Relays {
                 }
             }
             client.pipeline().fireChannelReadComplete();
-            client.config().setAutoRead(true);
         }
     }
 }
