@@ -1,5 +1,7 @@
 package meridian.deploy.compose;
 
+import meridian.run.Link;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -60,6 +62,7 @@ public final class ComposeImport {
     private static final Pattern SERVER_IMAGE =
             Pattern.compile(".*/(mariadb|mysql|mongo|postgres|redis|valkey|minio)([:@].*)?");
 
+    private static final String COMPLETED = "service_completed_successfully";
     private static final Pattern LOGIN = Pattern.compile("://[^/@]*:[^/@]+@");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
@@ -84,6 +87,7 @@ public final class ComposeImport {
     private final ObjectNode file = Json.object();
     private final Map<String, Container> containers = new LinkedHashMap<>();
     private final Map<String, Map<String, String>> addresses = new HashMap<>();
+    private final Map<Container, Container> releaseCommands = new HashMap<>();
     private final Ports ports;
     private final Variables variables;
     private final Mounts mounts;
@@ -205,6 +209,7 @@ public final class ComposeImport {
         for (Container container : List.copyOf(containers.values())) {
             Replacement.of(container, application, file).ifPresent(this::replace);
         }
+        List.copyOf(containers.values()).forEach(this::makeReleaseCommand);
         Map<Container, ObjectNode> converted = new LinkedHashMap<>();
         containers.values().forEach(container -> converted.put(container, keysOf(container)));
         converted.forEach((container, keys) -> {
@@ -217,10 +222,6 @@ public final class ComposeImport {
         }
         if (converted.values().stream().anyMatch(keys -> !keys.has("memory"))) {
             notes.add("A container without the key memory has 512 MiB.");
-        }
-        if (file.has("databases") || file.has("cache")) {
-            notes.add(
-                    "On a cluster with TLS, each client must use that. Turn it on where a program has a setting for it.");
         }
         if (!variables.unset.isEmpty()) {
             notes.add("These variables are not in .env, and so have no value: " + String.join(", ", variables.unset)
@@ -239,18 +240,35 @@ public final class ComposeImport {
 
     private void replace(Replacement replacement) {
         Container server = replacement.server;
-        List<Container> clients = clientsOf(server);
-        Optional<String> obstacle =
-                clients.isEmpty() ? Optional.of("no variable has its address") : replacement.obstacle();
-        if (obstacle.isEmpty()) {
-            obstacle = replacement.redirect(clients, notes);
-        }
+        List<Container> others = containers.values().stream().filter(other -> other != server).toList();
+        Optional<String> obstacle = replacement.redirect(others, notes);
         if (obstacle.isPresent()) {
             notes.add(server.key + " stays a container, on one node, because " + obstacle.get() + ".");
             return;
         }
         replacement.declareIn(file);
         containers.remove(server.key);
+    }
+
+    /** A migration that a service waits for becomes that service's release command, if it needs nothing that this lacks. */
+    private void makeReleaseCommand(Container job) {
+        for (Container service : containers.values()) {
+            boolean isAlike = Stream.of("image", "build", "entrypoint", "user", "configs", "secrets")
+                            .allMatch(key -> job.keys.path(key).equals(service.keys.path(key)))
+                    && (!job.keys.has("volumes") || job.keys.get("volumes").equals(service.keys.path("volumes")))
+                    && service.env.entrySet().containsAll(job.env.entrySet());
+            if (isAlike
+                    && COMPLETED.equals(service.dependencies().get(job.key))
+                    && !isJob(service)
+                    && !job.words("command").isEmpty()
+                    && releaseCommands.isEmpty()) {
+                releaseCommands.put(service, job);
+                service.texts.addAll(job.texts);
+                notes.add(job.key + " becomes the release command of " + service.key + ", which has no volumes.");
+                containers.remove(job.key);
+                return;
+            }
+        }
     }
 
     private boolean isJob(Container container) {
@@ -261,8 +279,7 @@ public final class ComposeImport {
             return true;
         }
         return containers.values().stream()
-                .anyMatch(other -> "service_completed_successfully"
-                        .equals(other.dependencies().get(container.key)));
+                .anyMatch(other -> COMPLETED.equals(other.dependencies().get(container.key)));
     }
 
     private ObjectNode keysOf(Container container) {
@@ -283,6 +300,7 @@ public final class ComposeImport {
         } else {
             addPortsAndCheck(keys, container);
         }
+        container.links.forEach((name, resource) -> keys.withObjectProperty(Link.KEY).put(name, resource));
         addLimits(keys, container, isJob);
         mounts.addTo(keys, container, isJob);
         addVariables(keys, container);
@@ -318,6 +336,10 @@ public final class ComposeImport {
                 && String.join("", entrypoint).isEmpty();
         putCommand(keys, "entrypoint", isCleared ? command : entrypoint, container);
         putCommand(keys, "command", isCleared ? List.of() : command, container);
+        Container migration = releaseCommands.get(container);
+        if (migration != null) {
+            putCommand(keys, "before", migration.words("command"), migration);
+        }
         if (container.keys.hasNonNull("user")) {
             keys.set("user", container.keys.get("user"));
         }

@@ -35,6 +35,9 @@ final class Container {
     final JsonNode keys;
     final Map<String, String> env = new LinkedHashMap<>();
 
+    /** The value of its key {@code links}. */
+    final Map<String, String> links = new LinkedHashMap<>();
+
     /** The texts besides its variables in which it may name another service: its commands, and its small files. */
     final List<String> texts = new ArrayList<>();
 
@@ -137,6 +140,14 @@ final class Container {
     boolean isNamedBy(Container other) {
         return other.env.entrySet().stream().anyMatch(each -> isHostIn(each.getKey(), each.getValue()))
                 || !portsNamedBy(other).isEmpty();
+    }
+
+    /** Returns its key, and those of its further names that another's variables, commands or files have. */
+    List<String> namesUsedBy(Container other) {
+        String all = other.env.values() + " " + other.texts;
+        return hostNames.stream()
+                .filter(each -> each.equals(key) || all.contains(each))
+                .toList();
     }
 
     /** Returns the port of each of its addresses that another has; 0 for an address without one. */

@@ -1,7 +1,6 @@
 package meridian.deploy.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.run.Link;
 import meridian.run.Origin;
 
 /**
- * Replaces a container by one of Meridian's resources. That has another address and other credentials, so it is only done if the
- * variables of all clients can follow.
+ * Replaces a container by one of Meridian's resources. PostgreSQL and Redis keep their names, as {@link Link links}. The others get
+ * another address and other credentials, so they are only replaced if the variables of all clients can follow.
  */
 abstract sealed class Replacement {
     private static final int RESOURCE_NAME_LENGTH_MAX = 40;
@@ -58,42 +58,12 @@ abstract sealed class Replacement {
     /** Returns the new value of a client's variable. */
     abstract String follow(String variable, String value);
 
-    /** Returns what a client still lacks with these variables. */
-    abstract Optional<String> missingIn(String values);
-
-    /** Returns why the container does more than the resource would. */
-    Optional<String> obstacle() {
-        return Optional.empty();
-    }
-
     /**
-     * Changes the variables of its clients, unless one of them cannot follow.
+     * Changes the other services so that they reach the resource, unless one of them cannot.
      *
      * @return the reason in that case
      */
-    final Optional<String> redirect(List<Container> clients, List<String> notes) {
-        Map<Container, Map<String, String>> changes = new LinkedHashMap<>();
-        for (Container client : clients) {
-            Container changed = new Container(client.key, client.keys);
-            changed.texts.addAll(client.texts);
-            client.env.forEach((variable, value) -> changed.env.put(variable, follow(variable, value)));
-            if (server.isNamedBy(changed)) {
-                return Optional.of(client.key + " has its address in a command, a file or an unknown form");
-            }
-            Optional<String> missing = missingIn(String.join("\n", changed.env.values()));
-            if (missing.isPresent()) {
-                return Optional.of(client.key + " has no variable for " + missing.get());
-            }
-            changed.env.entrySet().removeAll(client.env.entrySet());
-            changes.put(client, changed.env);
-        }
-        notes.add(server.key + " becomes " + describe() + ". Its data is not copied.");
-        changes.forEach((client, variables) -> {
-            client.env.putAll(variables);
-            notes.add(client.key + " reaches it through " + String.join(", ", variables.keySet()) + ".");
-        });
-        return Optional.empty();
-    }
+    abstract Optional<String> redirect(List<Container> others, List<String> notes);
 
     /** Returns the value of the first of these variables that the server has. */
     final String setting(String fallback, String... variables) {
@@ -112,15 +82,98 @@ abstract sealed class Replacement {
         return address.matches() && address.group(2) != null;
     }
 
-    private static final class Postgres extends Replacement {
-        private static final Pattern URL = Pattern.compile(
-                "(?<scheme>(?:jdbc:)?postgres(?:ql)?(?:\\+\\w+)?://)(?<login>.*@)?(?<host>[\\w.-]+)(?::\\d+)?(?:/(?<database>[^?]*))?(?:\\?(?<query>.*))?");
+    /** Keeps the container's name and port. */
+    private abstract static sealed class ByLink extends Replacement {
+        ByLink(Container server, String application) {
+            super(server, application);
+        }
 
-        private static final Pattern OF_DATABASE = Pattern.compile("(?i).*(DB|DATABASE|POSTGRES|PG|SQL|DATASOURCE).*");
+        /** Returns the link for one of the container's names, as its key and its value. */
+        abstract Map.Entry<String, String> linkAt(String host);
+
+        /** Returns why the container does more than the resource would. */
+        Optional<String> obstacle() {
+            return Optional.empty();
+        }
+
+        @Override
+        final Optional<String> redirect(List<Container> others, List<String> notes) {
+            if (obstacle().isPresent()) {
+                return obstacle();
+            }
+            for (Container other : others) {
+                for (String host : server.namesUsedBy(other)) {
+                    Map.Entry<String, String> link = linkAt(host);
+                    if (!Link.isName(link.getKey())) {
+                        return Optional.of(link.getKey() + " cannot be the name of a link");
+                    }
+                    int port = Link.of(link.getKey(), link.getValue()).port();
+                    if (server.portsNamedBy(other).stream().anyMatch(each -> each != 0 && each != port)) {
+                        return Optional.of(other.key + " expects it at another port than " + port);
+                    }
+                }
+            }
+            notes.add(server.key + " becomes " + describe()
+                    + ". It keeps its name, and accepts any password. Its data is not copied.");
+            if (server.keys.has("ports")) {
+                notes.add(
+                        ComposeImport.LEFT_OUT + "the ports of " + server.key + ". `meridian app forward` reaches it.");
+            }
+            // As in Compose, all services get the name, since a program may have it as its default.
+            for (Container other : others) {
+                server.namesUsedBy(other).stream()
+                        .map(this::linkAt)
+                        .forEach(link -> other.links.put(link.getKey(), link.getValue()));
+                other.env.replaceAll(this::follow);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Gives the clients the variables of the resource. */
+    private abstract static sealed class ByVariables extends Replacement {
+        ByVariables(Container server, String application) {
+            super(server, application);
+        }
+
+        /** Returns what a client still lacks with these variables. */
+        abstract Optional<String> missingIn(String values);
+
+        @Override
+        final Optional<String> redirect(List<Container> others, List<String> notes) {
+            Map<Container, Map<String, String>> changes = new LinkedHashMap<>();
+            for (Container client : others.stream().filter(server::isNamedBy).toList()) {
+                Container changed = new Container(client.key, client.keys);
+                changed.texts.addAll(client.texts);
+                client.env.forEach((variable, value) -> changed.env.put(variable, follow(variable, value)));
+                if (server.isNamedBy(changed)) {
+                    return Optional.of(client.key + " has its address in a command, a file or an unknown form");
+                }
+                Optional<String> missing = missingIn(String.join("\n", changed.env.values()));
+                if (missing.isPresent()) {
+                    return Optional.of(client.key + " has no variable for " + missing.get());
+                }
+                changed.env.entrySet().removeAll(client.env.entrySet());
+                changes.put(client, changed.env);
+            }
+            if (changes.isEmpty()) {
+                return Optional.of("no variable has its address");
+            }
+            notes.add(server.key + " becomes " + describe() + ". Its data is not copied.");
+            changes.forEach((client, variables) -> {
+                client.env.putAll(variables);
+                notes.add(client.key + " reaches it through " + String.join(", ", variables.keySet()) + ".");
+            });
+            return Optional.empty();
+        }
+    }
+
+    private static final class Postgres extends ByLink {
+        private static final Pattern USER_VARIABLE =
+                Pattern.compile("(?i).*(DB|DATABASE|POSTGRES|PG|SQL|DATASOURCE).*(USER|USER_?NAME)");
 
         private final String name;
         private final String user = setting("postgres", "POSTGRES_USER");
-        private final String password = setting("", "POSTGRES_PASSWORD");
         private final String database = setting(user, "POSTGRES_DB");
 
         Postgres(Container server, String application, String name) {
@@ -138,6 +191,9 @@ abstract sealed class Replacement {
             if (server.keys.path("volumes").toString().contains("initdb.d") || server.keys.has("configs")) {
                 return Optional.of("it has scripts that run as a superuser");
             }
+            if (server.env.keySet().stream().anyMatch(variable -> variable.matches("PGPORT|POSTGRES_(DB|USER)_FILE"))) {
+                return Optional.of("it has another port, or its database's name in a file");
+            }
             return server.texts.isEmpty() ? Optional.empty() : Optional.of("it has a command of its own");
         }
 
@@ -152,69 +208,18 @@ abstract sealed class Replacement {
         }
 
         @Override
-        String follow(String variable, String value) {
-            Matcher url = URL.matcher(value);
-            if (url.matches() && server.isCalled(url.group("host"))) {
-                return followUrl(url);
-            }
-            if (server.isHostIn(variable, value)) {
-                return "$(PGHOST)";
-            }
-            if (isHostAndPort(value)) {
-                return "$(PGHOST):$(PGPORT)";
-            }
-            if (!OF_DATABASE.matcher(variable).matches()) {
-                return value;
-            }
-            if (variable.matches("(?i).*PORT") && value.equals("5432")) {
-                return "$(PGPORT)";
-            }
-            if (variable.matches("(?i).*(USER|USER_?NAME)") && value.equals(user)) {
-                return "$(PGUSER)";
-            }
-            if (variable.matches("(?i).*(PASS|PWD).*") && value.equals(password)) {
-                return "$(PGPASSWORD)";
-            }
-            return variable.matches("(?i).*(NAME|DATABASE|(POSTGRES|POSTGRESQL|PG)_?DB)") && value.equals(database)
-                    ? name
-                    : value;
+        Map.Entry<String, String> linkAt(String host) {
+            return Map.entry(database.equals(name) ? host : host + "/" + database, "databases." + name);
         }
 
-        /** The variables of libpq choose TLS where the cluster has it, so the URL must not turn that off. */
-        private String followUrl(Matcher url) {
-            String wanted = url.group("database");
-            if (wanted != null && !wanted.isEmpty() && !wanted.equals(database)) {
-                return url.group();
-            }
-            List<String> parameters = new ArrayList<>();
-            for (String each : url.group("query") == null
-                    ? new String[0]
-                    : url.group("query").split("&", -1)) {
-                if (each.startsWith("user=") || each.startsWith("password=")) {
-                    parameters.add(each.startsWith("user=") ? "user=$(PGUSER)" : "password=$(PGPASSWORD)");
-                } else if (!each.matches("(?i)ssl(mode)?=.*")) {
-                    parameters.add(each);
-                }
-            }
-            return url.group("scheme") + (url.group("login") == null ? "" : "$(PGUSER):$(PGPASSWORD)@")
-                    + "$(PGHOST):$(PGPORT)/" + name + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
-        }
-
+        /** A link ignores the user, but a program may also name it in SQL, as the owner of what it creates. */
         @Override
-        Optional<String> missingIn(String values) {
-            if (!values.contains("$(PGUSER)") || !values.contains("$(PGPASSWORD)")) {
-                return Optional.of("its user or its password");
-            }
-            boolean hasName = database.equals(name)
-                    || values.contains("$(PGPORT)/" + name)
-                    || values.lines().anyMatch(name::equals);
-            return hasName ? Optional.empty() : Optional.of("the name of its database");
+        String follow(String variable, String value) {
+            return USER_VARIABLE.matcher(variable).matches() && value.equals(user) ? "$(PGUSER)" : value;
         }
     }
 
-    private static final class Redis extends Replacement {
-        private static final Pattern URL = Pattern.compile("redis://(?:.*@)?([\\w.-]+)(?::\\d+)?([/?].*)?");
-
+    private static final class Redis extends ByLink {
         Redis(Container server, String application) {
             super(server, application);
         }
@@ -232,32 +237,17 @@ abstract sealed class Replacement {
         }
 
         @Override
-        String follow(String variable, String value) {
-            Matcher url = URL.matcher(value);
-            if (url.matches() && server.isCalled(url.group(1))) {
-                return "$(REDIS_URL)" + (url.group(2) == null ? "" : url.group(2));
-            }
-            if (server.isHostIn(variable, value)) {
-                return "$(REDIS_HOST)";
-            }
-            if (isHostAndPort(value)) {
-                return "$(REDIS_HOST):$(REDIS_PORT)";
-            }
-            if (variable.matches("(?i).*(REDIS|VALKEY).*PORT")) {
-                return "$(REDIS_PORT)";
-            }
-            return variable.matches("(?i).*(REDIS|VALKEY).*(PASS|PASSWORD|PASSWD|PWD)") ? "$(REDISCLI_AUTH)" : value;
+        Map.Entry<String, String> linkAt(String host) {
+            return Map.entry(host, "cache");
         }
 
         @Override
-        Optional<String> missingIn(String values) {
-            return values.contains("$(REDIS_HOST)") && !values.contains("$(REDISCLI_AUTH)")
-                    ? Optional.of("a password or a URL")
-                    : Optional.empty();
+        String follow(String variable, String value) {
+            return value;
         }
     }
 
-    private static final class Minio extends Replacement {
+    private static final class Minio extends ByVariables {
         private final String user = setting("minioadmin", "MINIO_ROOT_USER", "MINIO_ACCESS_KEY");
         private final String password = setting("minioadmin", "MINIO_ROOT_PASSWORD", "MINIO_SECRET_KEY");
         private final Set<String> buckets = new TreeSet<>();
@@ -305,7 +295,7 @@ abstract sealed class Replacement {
         }
     }
 
-    private static final class Kafka extends Replacement {
+    private static final class Kafka extends ByVariables {
         private final Set<String> topics = new TreeSet<>();
 
         Kafka(Container server, String application) {

@@ -49,7 +49,7 @@ class ComposeImportTest {
     }
 
     @Test
-    void a_database_becomes_a_resource_and_the_variables_follow() {
+    void a_database_becomes_a_resource_with_a_link() {
         ComposeImport.Result result = convert("""
                 services:
                   server:
@@ -82,49 +82,46 @@ class ComposeImportTest {
                     publish: [222:22]
                     port: 3000
                     expose: [22]
+                    links: {postgres/git: databases.wiki}
                     volumes: {data: {path: /data, size: 10GiB}}
                     env:
                       DB_TYPE: postgres
-                      DB_HOST: $(PGHOST):$(PGPORT)
-                      DB_NAME: wiki
+                      DB_HOST: postgres:5432
+                      DB_NAME: git
                       DB_USER: $(PGUSER)
-                      DB_PASSWD: $(PGPASSWORD)
+                      DB_PASSWD: git
                       ADMIN_USER: git
                 """);
         assertThat(String.join("\n", result.notes()))
-                .contains("through DB_HOST, DB_NAME, DB_USER, DB_PASSWD", "Port 3000 of server is taken for HTTP")
+                .contains("postgres becomes the database wiki", "Port 3000 of server is taken for HTTP")
                 .contains("Not carried over: /etc/localtime", "empty volume data instead of the folder ./data");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            postgres://git:word@db/repos?sslmode=disable&a=b      | postgres://$(PGUSER):$(PGPASSWORD)@$(PGHOST):$(PGPORT)/wiki?a=b
-            postgresql+psycopg://git:word@db:5432/repos           | postgresql+psycopg://$(PGUSER):$(PGPASSWORD)@$(PGHOST):$(PGPORT)/wiki
-            jdbc:postgresql://db/repos?user=git&password=word     | jdbc:postgresql://$(PGHOST):$(PGPORT)/wiki?user=$(PGUSER)&password=$(PGPASSWORD)
-            postgres://git:word@db/another                        | postgres://git:word@db/another
-            postgres://db:word@elsewhere/repos                    | postgres://db:word@elsewhere/repos
-            postgres://git:word@db.example.org/repos              | postgres://git:word@db.example.org/repos
-            Host=db;Username=git;Password=word                    | Host=db;Username=git;Password=word
-            """)
-    void a_database_is_replaced_only_if_its_url_can_follow(String url, String expected) {
-        ComposeImport.Result result = convert("web: {image: web, environment: {URL: '" + url + "'}}", POSTGRES);
+    @Test
+    void each_service_gets_a_link_for_the_names_that_it_may_use() {
+        ComposeImport.Result result = convert(
+                "web: {image: web, command: 'wait-for wiki_db:5432'}",
+                "worker: {image: web}",
+                POSTGRES.replace("{image", "{container_name: wiki_db, image"));
 
-        assertThat(at(result, "/services/web/env/URL").asText()).isEqualTo(expected);
-        assertThat(at(result, "/services").has("db")).isEqualTo(url.equals(expected));
+        assertThat(at(result, "/services/web/links").propertyStream().map(Map.Entry::getKey))
+                .containsExactly("db/repos", "wiki_db/repos");
+        assertThat(at(result, "/services/worker/links").toString()).isEqualTo("{\"db/repos\":\"databases.wiki\"}");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            environment: {DB_HOST: db}                                                     | its user or its password
-            environment: {DB_HOST: db, DB_USER: git, DB_PASS: word}                        | the name of its database
-            environment: {URL: "postgres://git:word@db/repos"}, command: wait-for db:5432  | in a command
-            environment: {}                                                                | no variable has its address
+            db:5433 | user: postgres                                      | another port than 5432
+            db      | command: postgres -c fsync=off                      | a command of its own
+            db      | volumes: ["./init:/docker-entrypoint-initdb.d:ro"]  | scripts that run as a superuser
             """)
-    void a_database_whose_client_cannot_follow_stays_a_container(String keys, String reason) {
-        ComposeImport.Result result = convert("web: {image: web, depends_on: [db], " + keys + "}", POSTGRES);
+    void a_database_that_does_more_than_a_link_stays_a_container(String host, String keys, String reason) {
+        ComposeImport.Result result = convert(
+                "web: {image: web, depends_on: [db], environment: {DB_HOST: '" + host + "'}}",
+                "db: {image: postgres, " + keys + "}");
 
         assertThat(result.notes()).anySatisfy(note -> assertThat(note).contains("db stays a container", reason));
-        assertThat(result.yaml()).contains("after: [db]").doesNotContain("$(PG");
+        assertThat(result.yaml()).contains("after: [db]").doesNotContain("links");
     }
 
     @Test
@@ -150,13 +147,14 @@ class ComposeImportTest {
                 .contains("cache: {eviction: allkeys-lru}", "buckets: {wiki-uploads: {}}", "topics: {wiki-orders: {}}");
         assertThat(at(result, "/services/web/env").valueStream().map(JsonNode::asText))
                 .containsExactly(
-                        "$(REDIS_URL)/1",
+                        "redis://:word@cache:6379/1",
                         "$(AWS_ENDPOINT_URL)",
                         "$(AWS_ACCESS_KEY_ID)",
                         "$(AWS_SECRET_ACCESS_KEY)",
                         "wiki-uploads",
                         "$(KAFKA_BOOTSTRAP_SERVERS)",
                         "wiki-orders");
+        assertThat(at(result, "/services/web/links/cache").asText()).isEqualTo("cache");
         assertThat(at(result, "/services")).hasSize(1);
     }
 
@@ -227,13 +225,15 @@ class ComposeImportTest {
     }
 
     @Test
-    void a_service_that_runs_once_becomes_a_job() {
+    void a_service_that_runs_once_becomes_a_release_command_or_a_job() {
         ComposeImport.Result result = convert(
-                "web: {image: web, depends_on: {migrate: {condition: service_completed_successfully}}}",
+                "web: {image: web, depends_on: {migrate: &done {condition: service_completed_successfully}, other: *done}}",
+                "other: {image: other, command: migrate}",
                 "migrate: {image: web, command: migrate}",
                 "seed: {image: web, command: seed, restart: 'no'}");
 
-        assertThat(at(result, "/jobs").propertyStream().map(Map.Entry::getKey)).containsExactly("migrate", "seed");
+        assertThat(at(result, "/jobs").propertyStream().map(Map.Entry::getKey)).containsExactly("other", "seed");
+        assertThat(at(result, "/services/web/before/0").asText()).isEqualTo("migrate");
     }
 
     @Test
