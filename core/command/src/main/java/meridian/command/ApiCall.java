@@ -92,11 +92,20 @@ public record ApiCall<Q, R>(String route, String summary, Class<Q> request, Clas
     }
 
     public R send(ApiClient api, Q body, Duration timeout) {
+        return send(api, body, Map.of(), timeout);
+    }
+
+    /** Sends a request that does no harm if it arrives twice, and so can use the connection of an earlier one. */
+    public R sendRepeatable(ApiClient api, Q body, Duration timeout) {
+        return send(api, body, Map.of("Connection", "keep-alive"), timeout);
+    }
+
+    private R send(ApiClient api, Q body, Map<String, String> headers, Duration timeout) {
         ObjectNode fields =
                 body instanceof String name ? Json.object().put("name", name) : (ObjectNode) Json.tree(body);
         String target = isNamed()
                 ? path().replace(NAME, ApiClient.segment(fields.remove("name").asText()))
                 : path();
-        return Json.MAPPER.convertValue(api.send(method(), target, fields, Map.of(), timeout), response);
+        return Json.MAPPER.convertValue(api.send(method(), target, fields, headers, timeout), response);
     }
 }

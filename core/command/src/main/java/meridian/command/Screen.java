@@ -1,7 +1,9 @@
 package meridian.command;
 
 import java.io.Console;
+import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,13 +13,28 @@ import meridian.server.Json;
  * A command's output: results go to stdout, diagnostics to stderr.
  *
  * @param command the command name that users type, for use in hints
+ * @param raw the stream below {@code out}, if that has one
  */
-public record Screen(PrintWriter out, PrintWriter err, String command) {
+public record Screen(PrintWriter out, PrintWriter err, String command, Optional<PrintStream> raw) {
     /** The name in a repository clone, as used in all messages. */
     public static final String COMMAND = "./meridian";
 
     public Screen(PrintWriter out, PrintWriter err) {
         this(out, err, COMMAND);
+    }
+
+    public Screen(PrintWriter out, PrintWriter err, String command) {
+        this(out, err, command, Optional.empty());
+    }
+
+    /** Writes bytes that need not be text. Returns false if nothing reads them any more. */
+    public boolean write(byte[] bytes) {
+        if (raw.isPresent()) {
+            raw.get().writeBytes(bytes);
+            return !raw.get().checkError();
+        }
+        out.print(new String(bytes, StandardCharsets.UTF_8));
+        return !out.checkError();
     }
 
     public void print(String line) {

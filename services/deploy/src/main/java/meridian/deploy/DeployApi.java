@@ -260,7 +260,10 @@ public final class DeployApi {
             List<String> command,
 
             @JsonPropertyDescription("Default: the job's, or an hour.") @Nullable
-            Long timeoutSeconds) {}
+            Long timeoutSeconds,
+
+            @JsonPropertyDescription("Whether it waits for a stream, which gets its input and its output.")
+            boolean interactive) {}
 
     public record RunFilter(
             String name,

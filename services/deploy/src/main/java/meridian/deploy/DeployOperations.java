@@ -33,7 +33,6 @@ import meridian.server.Refusal;
 /** Serves {@link DeployApi} and {@link BuildApi}. */
 final class DeployOperations {
     private static final int LOG_LINES = 200;
-    private static final int COMMAND_LENGTH_MAX = 4000;
 
     private final Parts parts;
     private final DeployState state;
@@ -75,10 +74,10 @@ final class DeployOperations {
         api.local(DeployApi.LOGS, this::logs);
         registerRuns(api);
         registerUploads(api);
+        new StreamOperations(parts).register(api);
         registerVolumes(parts.node().api().forRoot());
     }
 
-    /** The audit log names the command, since no release records it. Outside the residency it names only the job. */
     private Endpoints.Write<DeployApi.RunSummary> run(Request request, DeployApi.NewRun wanted) {
         String application = existing(writable(request, wanted.name()));
         parts.credentials().noteDeployment(request, application);
@@ -88,19 +87,13 @@ final class DeployOperations {
                 INVALID,
                 "The timeout is out of range.");
         List<String> command = Objects.requireNonNullElse(wanted.command(), List.of());
-        String line = (wanted.job() + " " + String.join(" ", command)).strip();
-        Refusal.unless(
-                line.length() <= COMMAND_LENGTH_MAX && !line.contains("\0"),
-                INVALID,
-                "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
-        ResourceId id = ResourceType.APPLICATION.id(application);
-        parts.node().residencies().requireServable(id);
+        parts.node().residencies().requireServable(ResourceType.APPLICATION.id(application));
         return new Endpoints.Write<>(
-                application + ": " + (parts.node().residencies().allowsHere(id) ? line : wanted.job()),
+                parts.describeCommand(application, wanted.job(), command),
                 () -> DeployApi.RunSummary.of(
                         wanted.job(),
                         parts.scheduler()
-                                .request(application, wanted.job(), command, seconds.map(Duration::ofSeconds))));
+                                .request(application, wanted.job(), command, wanted.interactive(), seconds.map(Duration::ofSeconds))));
     }
 
     private void registerRuns(Endpoints api) {

@@ -193,7 +193,7 @@ class ContainerTest {
         Await.until("the containers have ended", () -> !hasProcess("busybox httpd"));
     }
 
-    private static boolean hasProcess(String command) {
+    static boolean hasProcess(String command) {
         return ProcessHandle.allProcesses()
                 .anyMatch(each -> each.info().commandLine().orElse("").contains(command));
     }

@@ -30,9 +30,10 @@ public interface ProcessRuntime {
      * fails, or stops confirming.
      *
      * @param group whose log gets its output
+     * @param hasStream whether a user will {@link Streams#attach} to it. Its output is then not logged
      * @param confirm returns whether the cluster still wants it to run, by a linearizable read
      */
-    Execution startRun(GroupName group, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm);
+    Execution startRun(GroupName group, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm);
 
     /** Returns the time after the last possible confirmation by which a run has certainly ended. */
     Duration timeToEnd(Duration lease);
@@ -61,6 +62,8 @@ public interface ProcessRuntime {
     Logs logs();
 
     Volumes volumes();
+
+    Streams streams();
 
     Quotas quotas();
 

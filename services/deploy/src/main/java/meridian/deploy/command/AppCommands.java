@@ -61,6 +61,8 @@ public final class AppCommands {
                 CommandEntry.of("rollback", () -> new Rollback()),
                 CommandEntry.of("restart", () -> new Restart()),
                 CommandEntry.of("run", () -> new RunCommand()),
+                CommandEntry.of("exec", () -> new ExecCommand()),
+                CommandEntry.of("forward", () -> new ForwardCommand()),
                 ApiCommand.table(
                         "runs",
                         DeployApi.RUNS,

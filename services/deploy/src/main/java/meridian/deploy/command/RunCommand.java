@@ -5,13 +5,16 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import meridian.command.ApiFailure;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.command.Waiting;
 import meridian.deploy.DeployApi;
+import meridian.deploy.StreamApi;
 import meridian.deploy.state.Run;
+import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -23,12 +26,13 @@ import picocli.CommandLine.Parameters;
         description = "Runs a job now, or a command with the files and variables of a service or a job.",
         footer = {
             "",
-            "It prints the output, and exits with the run's exit code. The run has no input,",
-            "and continues if this command ends.",
+            "It prints the output, and exits with the run's exit code. Without -i the run has",
+            "no input, and continues if this command ends.",
             "",
             "Examples:",
             "  meridian app run shop report",
-            "  meridian app run shop web -- python3 manage.py check"
+            "  meridian app run shop web -- python3 manage.py check",
+            "  meridian app run shop web -i -- python3 manage.py shell"
         })
 final class RunCommand extends ClusterCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The application.")
@@ -43,6 +47,12 @@ final class RunCommand extends ClusterCommand implements Callable<Integer> {
     @Option(names = "--stop-after", paramLabel = "TIME", description = "Its timeout (default: the job's, or an hour).")
     private @Nullable String timeout;
 
+    @Option(
+            names = {"-i", "--interactive"},
+            description =
+                    "Give it this command's input and terminal. Its output is not logged, and it ends with this command.")
+    private boolean interactive;
+
     @Mixin
     private final Waiting waiting = new Waiting();
 
@@ -51,8 +61,15 @@ final class RunCommand extends ClusterCommand implements Callable<Integer> {
         Long seconds = timeout == null
                 ? null
                 : AppCommands.duration("--stop-after", timeout).toSeconds();
+        if (interactive && waiting.isSkipped()) {
+            throw new Failure("An interactive run ends with this command, which must therefore wait.");
+        }
         return remote.with(cluster -> {
-            DeployApi.RunSummary run = DeployApi.RUN.send(cluster, new DeployApi.NewRun(name, job, command, seconds));
+            DeployApi.RunSummary run =
+                    DeployApi.RUN.send(cluster, new DeployApi.NewRun(name, job, command, seconds, interactive));
+            if (interactive) {
+                return new RemoteProgram(new RemoteStream(cluster, name, attach(cluster, run)), context).run();
+            }
             if (waiting.isSkipped()) {
                 screen.print("Started run \"" + run.id() + "\".");
                 return ExitCode.OK;
@@ -60,6 +77,20 @@ final class RunCommand extends ClusterCommand implements Callable<Integer> {
             screen.remark("Started run \"" + run.id() + "\".");
             return follow(cluster, run);
         });
+    }
+
+    /** Waits until the run has started. It fails by itself if that takes too long. */
+    private String attach(ClusterConnection cluster, DeployApi.RunSummary run) {
+        while (true) {
+            LockSupport.parkNanos(LogFollower.INTERVAL.toNanos());
+            try {
+                return StreamApi.ATTACH.send(cluster, new DeployApi.RunId(name, run.id()));
+            } catch (ApiFailure e) {
+                if (!e.is(Refusal.Code.UNAVAILABLE)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private int follow(ClusterConnection cluster, DeployApi.RunSummary started) {

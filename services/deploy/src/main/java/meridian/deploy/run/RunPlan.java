@@ -126,7 +126,8 @@ public record RunPlan(Optional<Job> job, int release, long millis, Duration leas
         return runs.runs().reversed().stream()
                 .filter(run -> run.state() != Run.State.SKIPPED)
                 .findFirst()
-                .filter(run -> run.state().isFailure() && run.startedMillis() > 0 && run.attempt() <= spec.retries())
+                .filter(run -> run.state().isFailure() && !run.hasInput())
+                .filter(run -> run.startedMillis() > 0 && run.attempt() <= spec.retries())
                 .filter(run -> runs.active().isEmpty() && millis - run.changedMillis() >= RETRY_DELAY.toMillis())
                 .map(run -> runs.add(run.repeated(release, millis)))
                 .orElse(runs);

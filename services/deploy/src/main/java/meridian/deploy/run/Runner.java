@@ -133,6 +133,7 @@ public final class Runner {
                 new GroupName(key.application, key.job),
                 run.id(key.job),
                 process,
+                run.hasInput(),
                 Duration.ofMillis(run.limits().leaseMillis()),
                 () -> confirm(key));
         CompletableFuture<Boolean> timedOut = execution

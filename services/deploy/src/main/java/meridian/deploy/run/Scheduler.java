@@ -104,7 +104,8 @@ public final class Scheduler {
      *
      * @param command empty for the job's own
      */
-    public Run request(String application, String name, List<String> command, Optional<Duration> timeout) {
+    public Run request(
+            String application, String name, List<String> command, boolean hasInput, Optional<Duration> timeout) {
         Release current = state.current(application);
         Refusal.unless(
                 current.programs().processes().containsKey(name),
@@ -126,7 +127,7 @@ public final class Scheduler {
         List<String> stored = commands.store(application, ProcessSpec.words(command));
         Run run = Run.pending(Run.Trigger.USER, current.number(), stored, limits, plan.millis());
         return state.changeRuns(application, name, runs -> {
-                    Runs next = plan.admit(runs, run);
+                    Runs next = plan.admit(runs, hasInput ? run.withInput() : run);
                     Run added = next.runs().getLast();
                     Refusal.unless(
                             added.state() == Run.State.PENDING,

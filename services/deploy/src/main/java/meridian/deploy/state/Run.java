@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param node empty until one is chosen
  * @param startedMillis 0 until its node has claimed it
  * @param changedMillis when it entered its state
+ * @param interactive whether a user has its input and its output; null for false
  */
 public record Run(
         long number,
@@ -31,7 +32,8 @@ public record Run(
         long startedMillis,
         long changedMillis,
         @Nullable Integer exitCode,
-        String message) {
+        String message,
+        @Nullable Boolean interactive) {
     public enum Trigger {
         SCHEDULE,
         USER,
@@ -81,7 +83,8 @@ public record Run(
 
     /** Returns a run that {@link Runs#add} has yet to number. */
     public static Run pending(Trigger trigger, int release, List<String> command, Limits limits, long dueMillis) {
-        return new Run(0, trigger, release, command, limits, dueMillis, 1, "", State.PENDING, 0, dueMillis, null, "");
+        return new Run(
+                0, trigger, release, command, limits, dueMillis, 1, "", State.PENDING, 0, dueMillis, null, "", null);
     }
 
     public String id(String job) {
@@ -90,6 +93,14 @@ public record Run(
 
     Run numbered(long next) {
         return with(copy -> copy.number = next);
+    }
+
+    public Run withInput() {
+        return with(copy -> copy.interactive = true);
+    }
+
+    public boolean hasInput() {
+        return Boolean.TRUE.equals(interactive);
     }
 
     public Run on(String other) {
@@ -147,6 +158,9 @@ public record Run(
 
         String message = Run.this.message;
 
+        @Nullable
+        Boolean interactive = Run.this.interactive;
+
         Run toRun() {
             return new Run(
                     number,
@@ -161,7 +175,8 @@ public record Run(
                     startedMillis,
                     changedMillis,
                     exitCode,
-                    message);
+                    message,
+                    interactive);
         }
     }
 }

@@ -64,6 +64,7 @@ final class Agent implements AutoCloseable {
     final Runner runner;
     final InstanceNetwork network;
     final LocalVolumes volumes;
+    final LocalStreams streams;
     private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
@@ -102,6 +103,7 @@ final class Agent implements AutoCloseable {
         this.quotas = new Quotas(node.state());
         this.sharedLimits = new SharedLimits(quotas, this::capacity);
         // Other nodes call at once, so the fields above must be set.
+        this.streams = new LocalStreams(this);
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
         this.usage = node.cluster()
@@ -146,6 +148,13 @@ final class Agent implements AutoCloseable {
             }
         }
         return peers;
+    }
+
+    /** Returns the current start of an instance on this node. */
+    Optional<Launch> launchOf(String application, String instance) {
+        return Optional.ofNullable(processes.get(instance))
+                .filter(process -> process.template.application().equals(Optional.of(application)))
+                .flatMap(ManagedProcess::running);
     }
 
     /** Returns those of this node's instances and runs. */
@@ -200,8 +209,8 @@ final class Agent implements AutoCloseable {
     }
 
     synchronized Execution execute(
-            String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
-        LocalExecution execution = new LocalExecution(this, log, id, template, lease, confirm);
+            String log, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm) {
+        LocalExecution execution = new LocalExecution(this, log, id, template, hasStream, lease, confirm);
         executions.add(execution);
         execution.outcome().thenRun(() -> {
             executions.remove(execution);
@@ -363,6 +372,7 @@ final class Agent implements AutoCloseable {
                     .join();
             processes.values().forEach(ManagedProcess::abandon);
         }
+        streams.close();
         volumes.close();
         network.close();
         runner.close();

@@ -44,6 +44,7 @@ final class Isolation {
     private final Optional<String> image;
     private final Map<VolumeName, ProcessSpec.Storage.Mount> volumes;
     private volatile @Nullable RunnerSession session;
+    private volatile Optional<LocalStream.Entrance> stream = Optional.empty();
 
     /**
      * @param directory its build, which is its working directory unless it has an image
@@ -114,6 +115,7 @@ final class Isolation {
                     InstanceNetwork.Settings settings = attachment.settings();
                     RunnerRequest request = new RunnerRequest("run");
                     start.lease.ifPresent(time -> request.add("lease-seconds", time.toSeconds()));
+                    stream.ifPresent(entrance -> request.add("stream", entrance.port(), entrance.key()));
                     addNetwork(request, attachment, settings);
                     addLimits(request, confinement);
                     addProgram(request, confinement, start);
@@ -201,6 +203,18 @@ final class Isolation {
                 .secretFiles()
                 .forEach((path, name) ->
                         request.add("secret", path, Bytes.utf8(Objects.requireNonNull(start.secrets.get(name)))));
+    }
+
+    /** Lets a stream have the input and the output of the process, which has not started yet. */
+    void attachTo(LocalStream.Entrance entrance) {
+        stream = Optional.of(entrance);
+    }
+
+    /** Asks the runner to join a stream to a further command, or without one to a port of the process. */
+    void openStream(LocalStream.Entrance entrance, List<String> command, int port) {
+        RunnerRequest request = new RunnerRequest("stream", entrance.port() + " " + entrance.key());
+        command.forEach(word -> request.add("word", word));
+        Objects.requireNonNull(session).send(command.isEmpty() ? request.add("connect", port) : request.add("exec", ""));
     }
 
     /** Runs the health command, and returns how it has failed. */

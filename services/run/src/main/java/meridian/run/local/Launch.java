@@ -413,6 +413,10 @@ final class Launch {
         start.close();
     }
 
+    Optional<Isolation> isolation() {
+        return isolation;
+    }
+
     /** Returns where the gateway and its peers reach it. */
     Address address() {
         return new Address(host, port);

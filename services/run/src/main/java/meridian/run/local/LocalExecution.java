@@ -39,6 +39,7 @@ final class LocalExecution implements Execution, Supervisor.Program {
     private final Agent agent;
     private final String log;
     private final String id;
+    private final boolean hasStream;
     private final Duration lease;
     private final BooleanSupplier confirm;
     private final Ticker ticker;
@@ -51,12 +52,19 @@ final class LocalExecution implements Execution, Supervisor.Program {
     private volatile long renewed;
 
     LocalExecution(
-            Agent agent, String log, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
+            Agent agent,
+            String log,
+            String id,
+            ProcessTemplate template,
+            boolean hasStream,
+            Duration lease,
+            BooleanSupplier confirm) {
         this.agent = agent;
         this.log = log;
         this.id = id;
         this.template = template;
         this.spec = template.spec();
+        this.hasStream = hasStream;
         this.lease = lease;
         this.confirm = confirm;
         this.ticker = agent.node.environment().ticker();
@@ -93,6 +101,13 @@ final class LocalExecution implements Execution, Supervisor.Program {
 
     @Override
     public Child start(List<String> command, Sandbox sandbox) throws IOException, InterruptedException {
+        if (hasStream) {
+            launch.orElseThrow()
+                    .isolation()
+                    .orElseThrow(
+                            () -> new Refusal(REFUSED, "its node does not isolate it, and so cannot give it input"))
+                    .attachTo(agent.streams.expect(template.application().orElseThrow(), id));
+        }
         return launch.orElseThrow().start(Optional.of(lease), this::beginLease);
     }
 

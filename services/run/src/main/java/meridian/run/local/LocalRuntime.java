@@ -2,6 +2,7 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import meridian.run.Streams;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -85,8 +86,8 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
 
     @Override
     public Execution startRun(
-            GroupName group, String id, ProcessTemplate template, Duration lease, BooleanSupplier confirm) {
-        return agent.execute(group.toString(), id, template, lease, confirm);
+            GroupName group, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm) {
+        return agent.execute(group.toString(), id, template, hasStream, lease, confirm);
     }
 
     @Override
@@ -176,6 +177,11 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     @Override
     public Volumes volumes() {
         return agent.volumes;
+    }
+
+    @Override
+    public Streams streams() {
+        return agent.streams;
     }
 
     @Override

@@ -158,6 +158,11 @@ final class ManagedProcess implements Supervisor.Program {
         address().ifPresent(agent::deregister);
     }
 
+    /** Returns its start while the process of that runs. */
+    Optional<Launch> running() {
+        return run.filter(each -> each.process.isAlive()).flatMap(_ -> launch);
+    }
+
     Optional<ServiceDirectory.Registration> registration() {
         if (!spec.listens() || phase() != Phase.READY) {
             return Optional.empty();

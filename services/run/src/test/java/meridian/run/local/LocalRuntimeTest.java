@@ -181,8 +181,8 @@ class LocalRuntimeTest {
 
     @Test
     void a_run_ends_with_its_exit_code() {
-        Execution run =
-                runtime.startRun(named("report"), "report-1", shell("exit 7", "health: none"), LEASE, () -> true);
+        Execution run = runtime.startRun(
+                named("report"), "report-1", shell("exit 7", "health: none"), false, LEASE, () -> true);
 
         assertThat(run.outcome().join().exitCode()).isEqualTo(7);
     }
@@ -195,6 +195,7 @@ class LocalRuntimeTest {
                 named("import"),
                 "import-1",
                 shell("exec sleep 600", "health: none"),
+                false,
                 Duration.ofSeconds(3),
                 () -> isFirst.getAndSet(false));
 

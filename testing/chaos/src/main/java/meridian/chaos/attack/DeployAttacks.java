@@ -96,7 +96,7 @@ final class DeployAttacks {
     }
 
     private static void requireFailure(Target target, String job, String reason) {
-        String id = send(target, DeployApi.RUN, new DeployApi.NewRun(Attacker.RESOURCE, job, null, null))
+        String id = send(target, DeployApi.RUN, new DeployApi.NewRun(Attacker.RESOURCE, job, null, null, false))
                 .id();
         DeployApi.RunSummary ended = Await.present(
                 id + " has ended",
