@@ -5,6 +5,7 @@ import static meridian.server.Refusal.Code.NOT_FOUND;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
+import meridian.component.DatabasePrimaries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,6 +48,9 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
     private static final Duration ROLLOUT_TIMEOUT = Duration.ofDays(1);
 
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+
+    /** Each attempt takes a place in the history of releases. */
+    private static final Duration FOLLOW_RETRY_INTERVAL = Duration.ofMinutes(30);
 
     private static final int ATTEMPTS_MAX = 20;
 
@@ -120,7 +124,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Deployment seen = awaitIdle(application, progress);
             Release current = state.release(application, seen.current());
-            Programs programs = pinned.withOrigins(parts.secrets()::newest);
+            Programs programs = placed(pinned).withOrigins(parts.secrets()::newest);
             boolean runsTheSame =
                     programs.numbered(0, current.programs(), _ -> false).equals(current.programs())
                             && (state.isStarted(application) || programs.hasNone());
@@ -168,7 +172,31 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 .distinct()
                 .forEach(hash -> parts.builds().use(application, hash));
         return state.begin(
-                application, seen, draft, (number, current) -> programs.numbered(number, current, restarted));
+                application, seen, draft, (number, current) -> placed(programs).numbered(number, current, restarted));
+    }
+
+    /** A leader of version 1.0.0 would not move a service again, so during an upgrade each keeps all its regions. */
+    private Programs placed(Programs programs) {
+        Optional<DatabasePrimaries> primaries = parts.node().services().find(DatabasePrimaries.class);
+        boolean isUpgraded = parts.node().group().featureLevel() >= FeatureLevel.NEW_PROCESS_KEYS;
+        return primaries.isPresent() && isUpgraded ? programs.near(primaries.get()::regionOf) : programs;
+    }
+
+    /** Runs on the leader. Begins a release if a primary has left the region of the services that follow it. */
+    void followPrimaries(String application, Deployment seen) {
+        Release current = state.release(application, seen.current());
+        if (seen.rollout() != null || placed(current.programs()).equals(current.programs())) {
+            return;
+        }
+        Release newest = state.release(application, seen.newest());
+        long age = parts.node().environment().clock().unixMillis() - newest.millis();
+        boolean hasJustFailed = newest.state() == Release.State.FAILED
+                && newest.cause().equals(Cause.FAILOVER.describe(""))
+                && age < FOLLOW_RETRY_INTERVAL.toMillis();
+        if (!hasJustFailed) {
+            Draft draft = new Draft("", Cause.FAILOVER, "", List.of(), current.sections());
+            var _ = begin(application, seen, current.programs(), _ -> false, draft);
+        }
     }
 
     private static Refusal busy(String application) {

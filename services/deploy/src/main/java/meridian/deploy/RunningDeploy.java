@@ -3,6 +3,7 @@ package meridian.deploy;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNAVAILABLE;
 
+import meridian.component.DatabasePrimaries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +103,11 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         node.access().onChange(rollouts.join()::trigger);
         Job count = jobs.every("count", CLEANUP_INTERVAL, this::count);
         jobs.onLeader("cleanup", Collections.min(List.of(CLEANUP_INTERVAL, config.buildRetention())), _ -> cleanUp());
+        CompletableFuture<Runnable> primaries = node.services()
+                .await(DatabasePrimaries.class)
+                .thenApply(found -> found.watch(rollouts.join()::trigger));
         this.unwatch = List.of(
+                () -> primaries.thenAccept(Runnable::run),
                 node.state()
                         .watch(
                                 DeployState.DEPLOYMENTS,
@@ -154,6 +159,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                             () -> releases.restartForCredentials(application, deployment));
             parts.rollouts().advance(application, deployment, term);
             releases.releaseSecrets(application, deployment);
+            releases.followPrimaries(application, deployment);
             return deployment.rollout() != null || isReplacingTokens;
         });
         parts.rollouts().storeRoutes();
@@ -201,7 +207,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
             for (int number : deployment.live()) {
                 Programs programs = state.release(application, number).programs();
                 programs.processes().forEach((name, process) -> {
-                    if (programs.regionsOf(name).contains(node.cluster().self().region())) {
+                    if (programs.possibleRegionsOf(name).contains(node.cluster().self().region())) {
                         BuildCache.Key.of(process.origin()).ifPresent(wanted::add);
                     }
                 });

@@ -21,6 +21,7 @@ import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.DatabasePrimaries;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.ResourceImpact;
@@ -71,6 +72,7 @@ final class RunningPostgres implements RunningComponent {
             frontend.update();
         }
         node.services().offer(Provisioning.class, provisioning);
+        node.services().offer(DatabasePrimaries.class, new Primaries(instances.catalog(), node.cluster()));
         if (config.enabled()) {
             node.services().offer(Frontend.class, frontend);
         }

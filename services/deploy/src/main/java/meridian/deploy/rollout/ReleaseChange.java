@@ -114,6 +114,11 @@ public record ReleaseChange(String application, Release old, Release next) {
         return List.copyOf(targets.values());
     }
 
+    /** A service that must not run twice leaves its region when it starts in another. */
+    private boolean hasMovedAway(String name, Service service, Rollout rollout) {
+        return service.near() != null && stopsFirst(name) && rollout.updated().containsAll(service.regions());
+    }
+
     /** Returns nothing while a new service runs nowhere. */
     private Optional<ServiceTarget> target(String name, Service service, Rollout rollout) {
         Service before = old.programs().services().get(name);
@@ -135,7 +140,7 @@ public record ReleaseChange(String application, Release old, Release next) {
             } else if (hasCanary && (!hasOld || stopsFirst(name))) {
                 // No old instance runs beside it, so the whole region is the canary.
                 sets.add(new InstanceSet(region, service.process(), service.process()));
-            } else if (before != null && hasOld) {
+            } else if (before != null && hasOld && !hasMovedAway(name, service, rollout)) {
                 sets.add(new InstanceSet(region, before.process(), hasCanary ? service.process() : null));
             }
         }

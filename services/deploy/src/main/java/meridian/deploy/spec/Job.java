@@ -1,5 +1,6 @@
 package meridian.deploy.spec;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -17,6 +18,7 @@ import meridian.server.config.Kinds;
  *
  * @param schedule empty if it runs only on demand
  * @param startingDeadlineMillis a run that cannot start within this time is missed
+ * @param near null unless it prefers the region of a database
  */
 public record Job(
         ReleaseProcess process,
@@ -26,7 +28,8 @@ public record Job(
         Overlap overlap,
         int retries,
         long timeoutMillis,
-        long startingDeadlineMillis) {
+        long startingDeadlineMillis,
+ @Nullable Near near) {
     public static final Duration STARTING_DEADLINE = Duration.ofMinutes(5);
 
     /** Says what happens when a run is due while another is active. */
@@ -42,6 +45,7 @@ public record Job(
     static Function<String, Job> read(Fields fields, String application, List<String> inherited) {
         Program program = Program.read(fields, ProcessSpec.Role.JOB);
         List<String> regions = Program.regions(fields, inherited);
+        Near near = Near.read(fields, regions);
         String schedule = fields.optional("schedule", Timetable.KIND, "When it runs (default: only on demand).")
                 .orElse("");
         ZoneId zone = fields.value("timezone", Schedule.ZONE, "UTC", "The time zone of the schedule.");
@@ -69,11 +73,15 @@ public record Job(
                 overlap,
                 retries,
                 timeout.toMillis(),
-                deadline.toMillis());
+                deadline.toMillis(), near);
     }
 
     public Job with(ReleaseProcess other) {
-        return new Job(other, regions, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis);
+        return new Job(other, regions, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
+    }
+
+    Job in(List<String> others) {
+        return new Job(process, others, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
     }
 
     public Optional<Timetable> timetable() {

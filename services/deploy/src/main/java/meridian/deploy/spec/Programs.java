@@ -172,6 +172,26 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
                 .toList();
     }
 
+    /** Moves the services that follow a database to the region of its primary. Such jobs only prefer that. */
+    public Programs near(Function<String, Optional<String>> regionOfPrimary) {
+        Map<String, Service> nextServices = new LinkedHashMap<>(services);
+        nextServices.replaceAll((_, service) -> service.near() == null
+                ? service
+                : service.in(service.near().ordered(regionOfPrimary).stream()
+                        .limit(1)
+                        .toList()));
+        Map<String, Job> nextJobs = new LinkedHashMap<>(jobs);
+        nextJobs.replaceAll(
+                (_, job) -> job.near() == null ? job : job.in(job.near().ordered(regionOfPrimary)));
+        return new Programs(nextServices, nextJobs);
+    }
+
+    /** Returns the regions in which a service or a job runs, or will run after a failover. */
+    public List<String> possibleRegionsOf(String name) {
+        Service service = services.get(name);
+        return service != null && service.near() != null ? service.near().regions() : regionsOf(name);
+    }
+
     public Programs withOrigins(UnaryOperator<Origin> change) {
         return withProcesses((_, process) -> process.with(change.apply(process.origin())));
     }

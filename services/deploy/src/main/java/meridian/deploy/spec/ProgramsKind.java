@@ -1,5 +1,7 @@
 package meridian.deploy.spec;
 
+import java.util.Objects;
+import meridian.run.ProcessSpec;
 import java.util.ArrayList;
 import java.util.Optional;
 import meridian.run.Link;
@@ -73,6 +75,10 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
             for (Link link : process.spec().needs().links()) {
                 problemOf(link, file, programs).map(keys.get(Link.KEY)::problem).ifPresent(problems::add);
             }
+            Tree near = keys.get(Near.KEY);
+            if (near.isValue() && !near.text().equals(Near.NONE) && !file.get(DATABASES).has(near.text())) {
+                problems.add(near.problem("the file has no database " + near.text()));
+            }
         });
         InvalidConfigException.throwIfAny(problems);
         List<String> used = sections.entries().values().stream()
@@ -80,7 +86,26 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
                 .map(Tree::key)
                 .toList();
         return new EmbeddedFile(sections.only(used)
-                .map(section -> section.map(keys -> keys.with("regions", Json.tree(programs.regionsOf(keys.key()))))));
+                .map(section -> section.map(keys -> withPlacement(keys, programs, file.get(DATABASES)))));
+    }
+
+    /** Most programs send many queries for each request, so by default they do not run far from their database. */
+    private static Tree withPlacement(Tree keys, Programs programs, Tree databases) {
+        List<String> regions = programs.regionsOf(keys.key());
+        Tree placed = keys.with("regions", Json.tree(regions));
+        if (keys.has("regions") || keys.has(Near.KEY) || regions.size() < 2 || databases.entries().isEmpty()) {
+            return placed;
+        }
+        ProcessSpec spec = Objects.requireNonNull(programs.processes().get(keys.key())).spec();
+        String database = Stream.of(
+                        spec.needs().links().stream().map(Link::database),
+                        Stream.ofNullable(spec.env().get("PGDATABASE")),
+                        databases.entries().keySet().stream())
+                .flatMap(names -> names)
+                .filter(databases::has)
+                .findFirst()
+                .orElseThrow();
+        return placed.with(Near.KEY, Json.tree(database));
     }
 
     private static Optional<String> problemOf(Link link, Tree file, Programs programs) {

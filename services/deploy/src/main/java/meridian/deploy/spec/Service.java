@@ -1,5 +1,6 @@
 package meridian.deploy.spec;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import meridian.server.config.Tree;
  *
  * @param before the release command; empty for none
  * @param watchMillis how long new instances are observed
+ * @param near null unless it follows a database. A release then leaves it one of its regions
  */
 public record Service(
         ReleaseProcess process,
@@ -32,7 +34,8 @@ public record Service(
         List<ServiceRoutes.Route> routes,
         List<String> before,
         long beforeTimeoutMillis,
-        long watchMillis) {
+        long watchMillis,
+        @Nullable Near near) {
     private static final Pattern ROUTE =
             Pattern.compile("((?:\\*\\.)?[a-z0-9][a-z0-9.-]{0,200})?((?:/[\\w~-][\\w.~-]{0,60}){0,8})/?");
 
@@ -82,6 +85,8 @@ public record Service(
                 program.image() != null || program.spec().storage().temporary().isEmpty(),
                 "temporary",
                 "temporary is for the volumes of an image; a build has $TMPDIR");
+        Near near = Near.read(fields, regions);
+        fields.check(!hasVolumes || near == null, Near.KEY, "a service with a volume cannot follow a database");
         Pattern reserved = program.image() == null ? SYSTEM_OF_BUILD : SYSTEM_OF_IMAGE;
         program.spec()
                 .storage()
@@ -119,11 +124,15 @@ public record Service(
                     routes,
                     before,
                     beforeTimeout.toMillis(),
-                    watch.toMillis());
+                    watch.toMillis(), near);
         };
     }
 
     public Service with(ReleaseProcess other) {
-        return new Service(other, policy, regions, routes, before, beforeTimeoutMillis, watchMillis);
+        return new Service(other, policy, regions, routes, before, beforeTimeoutMillis, watchMillis, near);
+    }
+
+    Service in(List<String> others) {
+        return new Service(process, policy, others, routes, before, beforeTimeoutMillis, watchMillis, near);
     }
 }

@@ -6,7 +6,8 @@ public enum Cause {
     ROLLBACK("rollback"),
     RESTART("restart"),
     SECRETS("secrets"),
-    REVOKED_TOKEN("revoked token");
+    REVOKED_TOKEN("revoked token"),
+    FAILOVER("database failover");
 
     private final String text;
 
@@ -20,7 +21,7 @@ public enum Cause {
     }
 
     /** @param detail such as "to 3"; empty for none */
-    String describe(String detail) {
+    public String describe(String detail) {
         return detail.isEmpty() ? text : text + " " + detail;
     }
 }
