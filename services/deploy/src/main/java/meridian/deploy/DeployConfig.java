@@ -36,7 +36,11 @@ public record DeployConfig(
                                 Kinds.FILE,
                                 "/",
                                 "The working directory of services and jobs that have neither a build nor an image.")),
-                fields.value("build-max", Kinds.BYTES, "1GiB", "The maximum size of a build."),
+                fields.value(
+                        "build-max",
+                        Kinds.BYTES,
+                        "2GiB",
+                        "The maximum size of a build, or of the image of a Dockerfile."),
                 fields.value(
                         "build-retention",
                         Kinds.PERIOD,

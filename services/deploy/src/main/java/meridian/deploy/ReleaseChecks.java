@@ -203,6 +203,7 @@ record ReleaseChecks(Parts parts, Request request, String application) {
     private static Stream<String> repositories(Programs programs) {
         return programs.origins()
                 .flatMap(origin -> Stream.ofNullable(origin.image()))
+                .filter(image -> !Origin.isBuilt(image))
                 .map(Origin::repositoryOf);
     }
 

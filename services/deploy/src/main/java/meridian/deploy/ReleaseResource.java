@@ -5,7 +5,7 @@ import static meridian.server.Refusal.Code.NOT_FOUND;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
-import meridian.component.DatabasePrimaries;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +26,7 @@ import meridian.api.Releases;
 import meridian.api.Request;
 import meridian.base.Poll;
 import meridian.base.Spelling;
+import meridian.component.DatabasePrimaries;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.ProgramsKind;
 import meridian.deploy.spec.QuotaKind;
@@ -36,6 +37,7 @@ import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.run.Image;
+import meridian.run.Origin;
 import meridian.run.ProcessSpec;
 import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
@@ -215,6 +217,13 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
             return process;
         }
         Image image = images.computeIfAbsent(tag, _ -> {
+            if (Origin.isBuilt(tag)) {
+                Origin origin = process.origin();
+                JsonNode configuration = parts.builds()
+                        .imageConfiguration(origin.application(), Objects.requireNonNull(origin.build()))
+                        .path("config");
+                return Image.of(tag, configuration, configuration.path("Healthcheck"));
+            }
             progress.accept("Resolving " + tag + ".");
             return parts.runtime().pinImage(tag);
         });

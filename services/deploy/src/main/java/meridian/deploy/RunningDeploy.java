@@ -3,6 +3,7 @@ package meridian.deploy;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNAVAILABLE;
 
+import java.util.function.Supplier;
 import meridian.component.DatabasePrimaries;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,7 +194,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     /** Fetches the builds of this region before its turn in a rollout, and deletes the builds and the logs that nothing needs. */
-    private void keepLocalFiles() {
+    private void keepLocalFiles() throws InterruptedException {
         Map<String, Deployment> deployments = state.deployments();
         Set<String> active = applicationsWithProcesses().collect(Collectors.toSet());
         deployments.keySet().stream().filter(this::isAllowedHere).forEach(active::add);
@@ -216,8 +217,12 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         if (runtime.onThisNode().isEnabled()) {
             wanted.stream().filter(key -> state.isStarted(key.application())).forEach(cache::fetch);
         }
-        cache.retain(() -> Stream.concat(
+        Supplier<Set<BuildCache.Key>> used = () -> Stream.concat(
                         wanted.stream(), originsHere().flatMap(origin -> BuildCache.Key.of(origin).stream()))
+                .collect(Collectors.toSet());
+        cache.retain(used);
+        runtime.retainBuiltImages(() -> used.get().stream()
+                .map(key -> Origin.builtImage(key.application(), key.hash()))
                 .collect(Collectors.toSet()));
         // A release that began since the first read may have logs already.
         runtime.logs()

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,13 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs an image of BusyBox with Podman. */
 @Tag("conformance")
 class ContainerTest {
-    private static String shell(String script) throws IOException {
-        Process process =
-                new ProcessBuilder("sh", "-c", script).redirectErrorStream(true).start();
-        return Bytes.wrap(process.getInputStream().readAllBytes()).toUtf8().strip();
+    static String shell(String script) {
+        try {
+            Process process = new ProcessBuilder("sh", "-c", script)
+                    .redirectErrorStream(true)
+                    .start();
+            return Bytes.wrap(process.getInputStream().readAllBytes()).toUtf8().strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    private static void createImage(Path folder, String version) throws IOException {
+    private static void createImage(Path folder, String version) {
         assertThat(shell("""
                 cd %s && mkdir -p bin www && cp "$(command -v busybox)" bin/ && ln -sf busybox bin/sh && printf %s >www/index.html &&
                 tar c . | podman import --change 'CMD ["sh", "-c", "echo key $API_KEY; exec busybox httpd -f -p $PORT -h /www"]' - localhost/meridian-test:1
@@ -30,7 +37,7 @@ class ContainerTest {
     }
 
     @BeforeAll
-    static void requirePodman() throws IOException {
+    static void requirePodman() {
         assumeTrue(
                 System.getenv("CI") != null
                         || shell("command -v podman; command -v busybox")
@@ -41,7 +48,7 @@ class ContainerTest {
     }
 
     @Test
-    void the_digest_of_an_image_does_not_select_it_from_another_repository(@TempDir Path image) throws IOException {
+    void the_digest_of_an_image_does_not_select_it_from_another_repository(@TempDir Path image) {
         createImage(image, "theirs");
         String digest = shell("podman image inspect --format {{.Digest}} localhost/meridian-test:1");
 
@@ -54,7 +61,7 @@ class ContainerTest {
     }
 
     @Test
-    void an_image_keeps_its_port_and_its_volume_must_be_declared(@TempDir Path image) throws IOException {
+    void an_image_keeps_its_port_and_its_volume_must_be_declared(@TempDir Path image) {
         createImage(image, "original");
         assertThat(shell("""
                 cd %s && chown -R 1000 www && tar c . | podman import --change 'USER 1000' --change 'EXPOSE 22' --change 'EXPOSE 80' --change 'VOLUME /www' \\
@@ -78,7 +85,7 @@ class ContainerTest {
     }
 
     @Test
-    void the_health_check_of_an_image_runs_in_its_container(@TempDir Path image) throws IOException {
+    void the_health_check_of_an_image_runs_in_its_container(@TempDir Path image) {
         createImage(image, "one");
         shell("""
                 cd %s && printf '%%s\\n' 'FROM localhost/meridian-test:1' 'HEALTHCHECK CMD ["sh", "-c", "busybox pidof busybox && test $STATE = well"]' >Containerfile &&
@@ -95,8 +102,7 @@ class ContainerTest {
     }
 
     @Test
-    void a_container_gets_files_from_its_folder_and_from_secrets(@TempDir Path keys, @TempDir Path image)
-            throws IOException {
+    void a_container_gets_files_from_its_folder_and_from_secrets(@TempDir Path keys, @TempDir Path image) {
         createImage(image, "one");
         String service = """
                 services:
@@ -127,7 +133,54 @@ class ContainerTest {
     }
 
     @Test
-    void the_entrypoint_and_the_user_of_an_image_can_be_replaced(@TempDir Path image) throws IOException {
+    void a_dockerfile_is_built_and_only_its_new_layers_are_uploaded(@TempDir Path image) {
+        createImage(image, "base");
+        String builtImages = "podman images --format {{.Repository}} | grep -c meridian-built";
+        String before = shell(builtImages);
+        String service = """
+                services:
+                  web:
+                    build:
+                      context: site
+                      args: {VERSION: %s}
+                    files: {/www/note: note}
+                    memory: 64MiB
+                    route: /
+                    watch: 0s
+                    stop-timeout: 1s
+                """;
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            app.write("note", "beside it");
+            Machine.disk()
+                    .replace(app.write("site/large", ""), Machine.randomness().nextBytes(12 << 20));
+            app.write("site/Dockerfile", """
+                    FROM localhost/meridian-test:1
+                    COPY large /
+                    ARG VERSION
+                    COPY Dockerfile /www/$VERSION
+                    EXPOSE 8080
+                    """);
+            app.deploy("", service.formatted("one"));
+
+            assertThat(app.deploy("", service.formatted("two"))).containsPattern("of which [0-9.]+ KiB were new");
+            assertThat(app.get("/two")).contains("COPY large");
+            assertThat(app.get("/note")).isEqualTo("beside it");
+            assertThat(app.commands.pipe("echo $PORT; busybox cat /proc/1/cmdline", "app", "exec", "shop", "web"))
+                    .contains("8080", "httpd");
+            assertThat(app.commands.pipe("abc", "app", "run", "shop", "web", "-i", "--", "busybox", "rev"))
+                    .contains("cba");
+            assertThat(app.deploy("", service.formatted("two"))).doesNotContain("Release 3");
+
+            app.commands.done("app rollback shop");
+            assertThat(app.get("/one")).contains("COPY large");
+
+            app.commands.done("app delete shop --yes");
+            Await.await("the node has deleted its images", () -> shell(builtImages), before::equals);
+        }
+    }
+
+    @Test
+    void the_entrypoint_and_the_user_of_an_image_can_be_replaced(@TempDir Path image) {
         createImage(image, "one");
         shell("cd %s && chmod 755 . && tar c . | podman import - localhost/meridian-test:4".formatted(image));
         try (AppCluster app = new AppCluster("", "", "eu")) {
@@ -147,7 +200,7 @@ class ContainerTest {
     }
 
     @Test
-    void a_container_that_fills_its_file_system_is_killed(@TempDir Path image) throws IOException {
+    void a_container_that_fills_its_file_system_is_killed(@TempDir Path image) {
         createImage(image, "one");
 
         try (AppCluster app = new AppCluster("", "", "eu")) {
@@ -161,8 +214,7 @@ class ContainerTest {
     }
 
     @Test
-    void an_image_is_pinned_runs_within_its_limit_and_leaves_no_container(@TempDir Path keys, @TempDir Path image)
-            throws IOException {
+    void an_image_is_pinned_runs_within_its_limit_and_leaves_no_container(@TempDir Path keys, @TempDir Path image) {
         String[] sections = {
             "services: {web: {image: 'localhost/meridian-test:1', secrets: [API_KEY], memory: 64MiB, route: /, watch: 0s, stop-timeout: 1s}}",
             "jobs: {probe: {image: 'localhost/meridian-test:1', memory: 32MiB, stop-timeout: 1s, env: {CONTAINERS_CONF: /absent}}}"

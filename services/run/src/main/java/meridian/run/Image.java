@@ -1,6 +1,9 @@
 package meridian.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What a container image says about itself. It is sent as JSON.
@@ -10,4 +13,36 @@ import java.util.List;
  * @param volumes the paths of its {@code VOLUME}
  * @param check the command of its {@code HEALTHCHECK}; empty for none
  */
-public record Image(String reference, List<Integer> ports, List<String> volumes, List<String> check) {}
+public record Image(String reference, List<Integer> ports, List<String> volumes, List<String> check) {
+    /**
+     * @param configuration its object {@code config}
+     * @param healthcheck its object of that name
+     */
+    public static Image of(String reference, JsonNode configuration, JsonNode healthcheck) {
+        List<Integer> ports = namesIn(configuration.path("ExposedPorts"))
+                .filter(name -> name.matches("[1-9]\\d{0,4}(/tcp)?"))
+                .map(name -> Integer.valueOf(name.replace("/tcp", "")))
+                .sorted()
+                .toList();
+        return new Image(
+                reference,
+                ports,
+                namesIn(configuration.path("Volumes")).sorted().toList(),
+                commandOf(healthcheck));
+    }
+
+    private static List<String> commandOf(JsonNode healthcheck) {
+        List<String> test =
+                healthcheck.path("Test").valueStream().map(JsonNode::asText).toList();
+        if (test.size() < 2) {
+            return List.of();
+        }
+        return test.getFirst().equals("CMD-SHELL")
+                ? List.of("/bin/sh", "-c", test.get(1))
+                : test.subList(1, test.size());
+    }
+
+    private static Stream<String> namesIn(JsonNode object) {
+        return object.propertyStream().map(Map.Entry::getKey);
+    }
+}

@@ -17,6 +17,18 @@ public record Origin(
         @Nullable String build,
         @Nullable String image,
         Map<String, Long> secrets) {
+    private static final String BUILT = "localhost/meridian-built/";
+
+    /** Returns the reference of the image that a build has as its first entry. */
+    public static String builtImage(String application, String build) {
+        return BUILT + application + ":" + build;
+    }
+
+    /** Returns whether an image is in a build, and not in a registry. */
+    public static boolean isBuilt(String image) {
+        return image.startsWith(BUILT);
+    }
+
     public Origin withRelease(int number) {
         return new Origin(application, number, build, image, secrets);
     }

@@ -1,5 +1,7 @@
 package meridian.run;
 
+import java.util.Set;
+import java.util.function.Supplier;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -55,6 +57,9 @@ public interface ProcessRuntime {
 
     /** Returns the image which the tag names now. */
     Image pinImage(String image);
+
+    /** Deletes the {@link Origin#isBuilt built} images on this node, except these. No process starts with one while the supplier runs. */
+    void retainBuiltImages(Supplier<Set<String>> used) throws InterruptedException;
 
     /** Returns why the processes of applications have no network and no process table of their own, for each node on which that is so. */
     Map<NodeId, String> isolationGaps();

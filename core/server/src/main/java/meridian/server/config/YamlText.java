@@ -209,7 +209,10 @@ public final class YamlText {
         }
         int start = yaml.offsetByCodePoints(0, old.getStartMark().getIndex());
         int end = yaml.offsetByCodePoints(0, old.getEndMark().getIndex());
-        String lineBreak = yaml.substring(start, end).endsWith("\n") ? "\n" : "";
+        // A group in block style ends where the next key begins.
+        String replaced = yaml.substring(start, end);
+        String rest = replaced.substring(replaced.stripTrailing().length());
+        String lineBreak = rest.contains("\n") ? rest.substring(rest.lastIndexOf('\n')) : "";
         return yaml.substring(0, start) + '"' + value + '"' + lineBreak + yaml.substring(end);
     }
 

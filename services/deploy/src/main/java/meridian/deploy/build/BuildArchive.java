@@ -50,6 +50,7 @@ public final class BuildArchive {
     private static final int ENTRIES_MAX = 200_000;
     private static final int PATH_LENGTH_MAX = 1000;
     private static final int NAME_BYTES_MAX = 255;
+    private static final int CONFIGURATION_BYTES_MAX = 512 << 10;
 
     private BuildArchive() {}
 
@@ -203,6 +204,22 @@ public final class BuildArchive {
         }
         Declaration.require(in.read() < 0, "it has data after its end");
         return count;
+    }
+
+    /** Returns the configuration of the image that an archive begins with. It reads no further. */
+    static byte[] imageConfigurationIn(InputStream from) throws IOException {
+        DataInputStream in = new DataInputStream(from);
+        String image = entryOfSource(0);
+        Declaration.require(
+                in.read() == FOLDER
+                        && in.readUTF().equals(image)
+                        && in.readLong() == 0
+                        && in.read() == FILE
+                        && in.readUTF().equals(image + "/" + Dockerfile.CONFIGURATION),
+                "it is no image");
+        long size = in.readLong();
+        Declaration.require(size >= 0 && size <= CONFIGURATION_BYTES_MAX, "its configuration is larger than 512 KiB");
+        return in.readNBytes((int) size);
     }
 
     /** @param last the name of its previous entry */

@@ -3,6 +3,7 @@ package meridian.deploy.build;
 import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
 import meridian.run.Quotas;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.RequestMemory;
 import meridian.server.Tasks;
@@ -426,6 +428,21 @@ public final class BuildStore {
             var _ = read(application, hash, build, Optional.of(into), _ -> {});
         } catch (IllegalArgumentException e) {
             throw new Refusal(REFUSED, "its build cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the configuration of the image in a build, which is in its first part. */
+    public JsonNode imageConfiguration(String application, String hash) {
+        var _ = require(application, hash);
+        ObjectSource objects = objects();
+        objects.catchUp();
+        byte[] first = objects.find(Buckets.SYSTEM, folder(application, hash) + 0)
+                .map(object -> object.content().read(0, (int) object.size()))
+                .orElseThrow(() -> Refusal.notFound("build", hash));
+        try {
+            return Json.decode(BuildArchive.imageConfigurationIn(new ByteArrayInputStream(first)), JsonNode.class);
+        } catch (IOException | RuntimeException e) {
+            throw new Refusal(REFUSED, "The build cannot be used: " + e.getMessage() + ".", e);
         }
     }
 

@@ -49,8 +49,7 @@ public record BuildUpload(String application, LocalFiles files) {
     }
 
     /** Sends several files or folders as one build, and returns its hash. */
-    public String sendAll(String name, List<String> paths) {
-        List<Path> sources = paths.stream().map(files::resolve).toList();
+    public String sendAll(String name, List<Path> sources) {
         return send(new Source(name, out -> BuildArchive.writeAll(sources, files.file(), out)));
     }
 

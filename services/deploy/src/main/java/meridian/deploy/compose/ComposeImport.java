@@ -1,7 +1,5 @@
 package meridian.deploy.compose;
 
-import meridian.run.Link;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +18,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.api.Declaration;
+import meridian.deploy.build.Dockerfile;
+import meridian.run.Link;
 import meridian.server.Json;
 import meridian.server.config.YamlText;
 
@@ -240,7 +241,8 @@ public final class ComposeImport {
 
     private void replace(Replacement replacement) {
         Container server = replacement.server;
-        List<Container> others = containers.values().stream().filter(other -> other != server).toList();
+        List<Container> others =
+                containers.values().stream().filter(other -> other != server).toList();
         Optional<String> obstacle = replacement.redirect(others, notes);
         if (obstacle.isPresent()) {
             notes.add(server.key + " stays a container, on one node, because " + obstacle.get() + ".");
@@ -285,13 +287,7 @@ public final class ComposeImport {
     private ObjectNode keysOf(Container container) {
         ObjectNode keys = Json.object();
         boolean isJob = isJob(container);
-        keys.put("image", container.image());
-        if (container.keys.has("build") || container.image().isEmpty()) {
-            String image = "localhost/" + application + "-" + container.name;
-            keys.put("image", image);
-            notes.add(LEFT_OUT + "the build of " + container.key + ". Build its image as " + image
-                    + ", and load that on the nodes.");
-        }
+        addImage(keys, container);
         addCommands(keys, container);
         if (isJob) {
             notes.add(
@@ -300,7 +296,8 @@ public final class ComposeImport {
         } else {
             addPortsAndCheck(keys, container);
         }
-        container.links.forEach((name, resource) -> keys.withObjectProperty(Link.KEY).put(name, resource));
+        container.links.forEach(
+                (name, resource) -> keys.withObjectProperty(Link.KEY).put(name, resource));
         addLimits(keys, container, isJob);
         mounts.addTo(keys, container, isJob);
         addVariables(keys, container);
@@ -318,6 +315,43 @@ public final class ComposeImport {
                     + ", also in the addresses in variables and commands.");
         }
         return keys;
+    }
+
+    /** A service may also use the image that another one builds. */
+    private void addImage(ObjectNode keys, Container container) {
+        JsonNode build = container.keys.path("build");
+        for (Container other : containers.values()) {
+            if (build.isMissingNode()
+                    && !container.image().isEmpty()
+                    && other.image().equals(container.image())) {
+                build = other.keys.path("build");
+            }
+        }
+        if (build.isMissingNode()) {
+            Declaration.require(!container.image().isEmpty(), container.key + " has neither an image nor a build");
+            keys.put("image", container.image());
+            return;
+        }
+        ObjectNode converted = keys.putObject("build").put("context", build.isTextual() ? build.asText() : ".");
+        build.forEachEntry((key, value) -> {
+            if (key.equals("args") && value.isArray()) {
+                for (String assignment : Container.list(value)) {
+                    String[] parts = assignment.split("=", 2);
+                    converted
+                            .withObjectProperty(key)
+                            .put(parts[0], parts.length > 1 ? parts[1] : variables.substitute("$" + parts[0]));
+                }
+            } else if (Dockerfile.KEYS.contains(key)) {
+                converted.set(key, value);
+            } else {
+                notes.add(LEFT_OUT + key + " in the build of " + container.key + ".");
+            }
+        });
+        if (converted.toString().contains("$(")
+                || converted.path("context").asText().matches(".*(://|@).*")) {
+            notes.add("The build of " + container.key
+                    + " needs a secret or a remote context, which `apply` cannot give it.");
+        }
     }
 
     private String renamed(String text) {

@@ -1,6 +1,5 @@
 package meridian.deploy.spec;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -12,6 +11,7 @@ import meridian.run.ReleaseProcess;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job of an application. It is stored as JSON.
@@ -29,7 +29,7 @@ public record Job(
         int retries,
         long timeoutMillis,
         long startingDeadlineMillis,
- @Nullable Near near) {
+        @Nullable Near near) {
     public static final Duration STARTING_DEADLINE = Duration.ofMinutes(5);
 
     /** Says what happens when a run is due while another is active. */
@@ -43,7 +43,7 @@ public record Job(
 
     /** Returns the job for each name, since its keys are read before that is known. */
     static Function<String, Job> read(Fields fields, String application, List<String> inherited) {
-        Program program = Program.read(fields, ProcessSpec.Role.JOB);
+        Program program = Program.read(fields, ProcessSpec.Role.JOB, application);
         List<String> regions = Program.regions(fields, inherited);
         Near near = Near.read(fields, regions);
         String schedule = fields.optional("schedule", Timetable.KIND, "When it runs (default: only on demand).")
@@ -73,15 +73,18 @@ public record Job(
                 overlap,
                 retries,
                 timeout.toMillis(),
-                deadline.toMillis(), near);
+                deadline.toMillis(),
+                near);
     }
 
     public Job with(ReleaseProcess other) {
-        return new Job(other, regions, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
+        return new Job(
+                other, regions, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
     }
 
     Job in(List<String> others) {
-        return new Job(process, others, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
+        return new Job(
+                process, others, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
     }
 
     public Optional<Timetable> timetable() {

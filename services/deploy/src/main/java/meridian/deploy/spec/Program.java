@@ -27,6 +27,9 @@ public record Program(
     /** Begins the value of {@code build} once it has been uploaded. */
     public static final String HASH_PREFIX = "sha256:";
 
+    /** Precedes that for the image of a Dockerfile. */
+    static final String IMAGE_PREFIX = "image:";
+
     /** With a registry, no name can be taken for one of a runtime's other sources, such as {@code dir:}. */
     private static final Kind<String> IMAGE = Kinds.matching(
             "(localhost|[a-z0-9-]{1,63}(\\.[a-z0-9-]{1,63}){1,9})(:\\d{1,5})?(/[a-z0-9][a-z0-9._-]{0,99}){1,9}(:\\w[\\w.-]{0,127})?(@sha256:[0-9a-f]{64})?",
@@ -34,11 +37,12 @@ public record Program(
             "localhost/shop");
 
     private static final Kind<String> BUILD = Kind.of(
-            "a file or a folder, which `meridian apply` uploads and replaces by its hash",
+            "a file, a folder or the context of a Dockerfile, which `meridian apply` uploads and replaces by its hash",
             HASH_PREFIX + "0".repeat(64),
             text -> {
-                Declaration.require(text.matches(HASH_PREFIX + "[0-9a-f]{64}"), "is not a hash");
-                return text.substring(HASH_PREFIX.length());
+                Declaration.require(
+                        text.matches("(" + IMAGE_PREFIX + ")?" + HASH_PREFIX + "[0-9a-f]{64}"), "is not a hash");
+                return text;
             });
 
     private static final long MEMORY_BYTES_MIN = 16 << 20;
@@ -49,12 +53,20 @@ public record Program(
     /** Many programs in images size themselves by their limit, or else by the whole machine. */
     private static final long IMAGE_MEMORY_BYTES = 512 << 20;
 
-    static Program read(Fields fields, ProcessSpec.Role role) {
-        Optional<String> build = fields.optional(
-                "build", BUILD, "Its files, relative to the application file. They are its working directory.");
-        Optional<String> image =
+    static Program read(Fields fields, ProcessSpec.Role role, String application) {
+        Optional<String> uploaded = fields.optional(
+                "build", BUILD, "Its files, relative to the application file, or the context of its Dockerfile.");
+        Optional<String> named =
                 fields.optional("image", IMAGE, "A container image, instead of a build. Its default memory is 512MiB.");
-        fields.check(build.isEmpty() || image.isEmpty(), "image", "build and image exclude each other");
+        fields.check(uploaded.isEmpty() || named.isEmpty(), "image", "build and image exclude each other");
+        fields.check(
+                named.filter(Origin::isBuilt).isEmpty(),
+                "image",
+                "that name is reserved for the images of Dockerfiles");
+        Optional<String> build = uploaded.map(text -> text.substring(text.lastIndexOf(':') + 1));
+        Optional<String> image = uploaded.orElse("").startsWith(IMAGE_PREFIX)
+                ? Optional.of(Origin.builtImage(application, build.orElseThrow()))
+                : named;
         ProcessSpec spec =
                 ProcessSpec.read(fields, role, image.isPresent() ? IMAGE_MEMORY_BYTES : ProcessSpec.UNLIMITED);
         List<String> command = ProcessSpec.words(spec.command());
@@ -83,7 +95,10 @@ public record Program(
                 "",
                 "files and secret-files are for an image; a build has its own folder");
         fields.check(
-                needs.builds().size() <= 1,
+                Stream.concat(build.stream(), needs.builds().stream())
+                                .distinct()
+                                .count()
+                        <= 1,
                 "files",
                 "files: some are hashes of other uploads; name all by their paths");
         needs.secretFiles()

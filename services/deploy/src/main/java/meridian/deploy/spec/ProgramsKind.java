@@ -1,17 +1,13 @@
 package meridian.deploy.spec;
 
-import java.util.Objects;
-import meridian.run.ProcessSpec;
-import java.util.ArrayList;
-import java.util.Optional;
-import meridian.run.Link;
-import meridian.server.config.InvalidConfigException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.api.Declaration;
 import meridian.api.EmbeddedFile;
@@ -21,12 +17,11 @@ import meridian.api.Releases;
 import meridian.api.ResourceKind;
 import meridian.api.ResourceKind.NoStatus;
 import meridian.autoscale.TargetKind;
-import meridian.deploy.DeployApi;
-import meridian.deploy.build.BuildArchive;
-import meridian.deploy.build.BuildUpload;
 import meridian.paxos.Content;
-import meridian.run.ProcessSpec.Needs;
+import meridian.run.Link;
+import meridian.run.ProcessSpec;
 import meridian.server.Json;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Tree;
 import meridian.server.config.YamlText;
 
@@ -71,12 +66,15 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
         programs.processes().keySet().forEach(name -> TargetKind.requireAllowed(programs.regionsOf(name), declaration));
         List<InvalidConfigException.Problem> problems = new ArrayList<>();
         programs.processes().forEach((name, process) -> {
-            Tree keys = sections.get(programs.services().containsKey(name) ? Programs.SERVICES : Programs.JOBS).get(name);
+            Tree keys = sections.get(programs.services().containsKey(name) ? Programs.SERVICES : Programs.JOBS)
+                    .get(name);
             for (Link link : process.spec().needs().links()) {
                 problemOf(link, file, programs).map(keys.get(Link.KEY)::problem).ifPresent(problems::add);
             }
             Tree near = keys.get(Near.KEY);
-            if (near.isValue() && !near.text().equals(Near.NONE) && !file.get(DATABASES).has(near.text())) {
+            if (near.isValue()
+                    && !near.text().equals(Near.NONE)
+                    && !file.get(DATABASES).has(near.text())) {
                 problems.add(near.problem("the file has no database " + near.text()));
             }
         });
@@ -93,10 +91,14 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
     private static Tree withPlacement(Tree keys, Programs programs, Tree databases) {
         List<String> regions = programs.regionsOf(keys.key());
         Tree placed = keys.with("regions", Json.tree(regions));
-        if (keys.has("regions") || keys.has(Near.KEY) || regions.size() < 2 || databases.entries().isEmpty()) {
+        if (keys.has("regions")
+                || keys.has(Near.KEY)
+                || regions.size() < 2
+                || databases.entries().isEmpty()) {
             return placed;
         }
-        ProcessSpec spec = Objects.requireNonNull(programs.processes().get(keys.key())).spec();
+        ProcessSpec spec =
+                Objects.requireNonNull(programs.processes().get(keys.key())).spec();
         String database = Stream.of(
                         spec.needs().links().stream().map(Link::database),
                         Stream.ofNullable(spec.env().get("PGDATABASE")),
@@ -130,56 +132,15 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
             // The node reports the problem, with its line.
             return yaml;
         }
-        BuildUpload upload = new BuildUpload(content.path("name").asText(), files);
-        Map<String, String> hashes = new HashMap<>();
-        String text = yaml;
-        for (String section : List.of(Programs.SERVICES, Programs.JOBS)) {
-            for (Map.Entry<String, JsonNode> each : content.path(section).properties()) {
-                JsonNode secrets = each.getValue().path("secrets");
-                Stream.concat(
-                                secrets.isArray() ? secrets.valueStream() : Stream.of(secrets),
-                                each.getValue().path("secret-files").valueStream())
-                        .map(JsonNode::asText)
-                        .filter(name -> !name.isEmpty())
-                        .forEach(name -> files.secrets()
-                                .apply(name)
-                                .ifPresent(value -> DeployApi.SET_SECRET.send(
-                                        files.cluster(), new DeployApi.NewSecret(upload.application(), name, value))));
-                JsonNode build = each.getValue().path("build");
-                if (build.isTextual() && !build.asText().startsWith(Program.HASH_PREFIX)) {
-                    String hash = hashes.computeIfAbsent(build.asText(), upload::send);
-                    text = YamlText.withValue(
-                            text, List.of(section, each.getKey(), "build"), Program.HASH_PREFIX + hash);
+        try (Uploads uploads = new Uploads(content.path("name").asText(), files)) {
+            String text = yaml;
+            for (String section : List.of(Programs.SERVICES, Programs.JOBS)) {
+                for (Map.Entry<String, JsonNode> each : content.path(section).properties()) {
+                    text = uploads.send(text, section, each.getKey(), each.getValue());
                 }
-                text = withUploadedFiles(text, section, each.getKey(), each.getValue(), upload);
             }
+            return text;
         }
-        return text;
-    }
-
-    /** The files of an image become one build, so that they are stored, backed up and deleted as builds are. */
-    private static String withUploadedFiles(
-            String yaml, String section, String name, JsonNode keys, BuildUpload upload) {
-        List<Map.Entry<String, JsonNode>> local = keys.path(Needs.FILES)
-                .propertyStream()
-                .filter(each ->
-                        each.getValue().isTextual() && !each.getValue().asText().startsWith(Program.HASH_PREFIX))
-                .limit(BuildArchive.SOURCES_MAX)
-                .toList();
-        if (local.isEmpty()) {
-            return yaml;
-        }
-        String hash = upload.sendAll(
-                "the files of " + name,
-                local.stream().map(each -> each.getValue().asText()).toList());
-        String text = yaml;
-        for (int i = 0; i < local.size(); i++) {
-            text = YamlText.withValue(
-                    text,
-                    List.of(section, name, Needs.FILES, local.get(i).getKey()),
-                    Program.HASH_PREFIX + hash + "/" + BuildArchive.entryOfSource(i));
-        }
-        return text;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package meridian.deploy.spec;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +17,7 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 import meridian.server.config.Tree;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A service of an application. It is stored as JSON.
@@ -62,7 +62,7 @@ public record Service(
 
     /** Returns the service for each name and its subtree, which the reader of its keys does not know. */
     static BiFunction<String, Tree, Service> read(Fields fields, String application, List<String> inherited) {
-        Program program = Program.read(fields, ProcessSpec.Role.SERVICE);
+        Program program = Program.read(fields, ProcessSpec.Role.SERVICE, application);
         List<Match> matches = fields.values("route", ROUTES, "The requests that the gateway sends to it.");
         fields.check(
                 matches.isEmpty() || program.spec().listens(),
@@ -124,7 +124,8 @@ public record Service(
                     routes,
                     before,
                     beforeTimeout.toMillis(),
-                    watch.toMillis(), near);
+                    watch.toMillis(),
+                    near);
         };
     }
 

@@ -2,7 +2,6 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.INVALID;
 
-import meridian.server.PortOwner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import meridian.run.ProcessSpec;
 import meridian.run.VolumeName;
 import meridian.run.network.InstanceNetwork;
 import meridian.run.network.Peer;
+import meridian.server.PortOwner;
 import meridian.server.Refusal;
 import meridian.server.sandbox.Child;
 import meridian.server.sandbox.Confinement;
@@ -108,7 +108,11 @@ final class Isolation {
     }
 
     Child start(Sandbox sandbox, Start start, Runnable confirm) throws IOException, InterruptedException {
-        InstanceNetwork.Attachment attachment = agent.network.attach(peer, () -> agent.assignPort(sandbox), start.clients.caller(), PortOwner.userOfFile(agent.runner.folder()));
+        InstanceNetwork.Attachment attachment = agent.network.attach(
+                peer,
+                () -> agent.assignPort(sandbox),
+                start.clients.caller(),
+                PortOwner.userOfFile(agent.runner.folder()));
         sandbox.onEnd(attachment::close);
         return sandbox.delegate(
                 confinement -> {
@@ -181,7 +185,7 @@ final class Isolation {
             spec.health().command().forEach(word -> request.add("health-word", word));
         }
         if (image.isPresent()) {
-            request.add("image", image.get());
+            request.add("image", agent.runner.nameOf(image.get()));
             addFilesOfContainer(request, start);
             agent.config.containerOptions().forEach(option -> request.add("option", option));
             spec.limits().sandbox().read().forEach(path -> request.add("read", path, path));
@@ -214,7 +218,8 @@ final class Isolation {
     void openStream(LocalStream.Entrance entrance, List<String> command, int port) {
         RunnerRequest request = new RunnerRequest("stream", entrance.port() + " " + entrance.key());
         command.forEach(word -> request.add("word", word));
-        Objects.requireNonNull(session).send(command.isEmpty() ? request.add("connect", port) : request.add("exec", ""));
+        Objects.requireNonNull(session)
+                .send(command.isEmpty() ? request.add("connect", port) : request.add("exec", ""));
     }
 
     /** Runs the health command, and returns how it has failed. */

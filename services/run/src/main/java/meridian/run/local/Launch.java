@@ -242,7 +242,9 @@ final class Launch {
         Path directory = release.folder(origin);
         Map<String, String> secrets = release.secrets(origin);
         String image = origin.image();
-        if (image != null) {
+        if (image != null && Origin.isBuilt(image)) {
+            agent.runner.load(image, directory);
+        } else if (image != null) {
             agent.runner.fetch(image);
         }
         if (isolation.isPresent()) {

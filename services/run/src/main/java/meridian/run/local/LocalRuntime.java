@@ -2,6 +2,7 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.util.function.Supplier;
 import meridian.run.Streams;
 import java.time.Duration;
 import java.util.Collection;
@@ -162,6 +163,11 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
         } catch (CompletionException e) {
             throw new Refusal(REFUSED, "Failed to resolve the image on " + resolver + ": " + Tasks.messageOf(e), e);
         }
+    }
+
+    @Override
+    public void retainBuiltImages(Supplier<Set<String>> used) throws InterruptedException {
+        agent.runner.retainBuilt(used);
     }
 
     @Override

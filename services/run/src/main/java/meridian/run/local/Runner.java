@@ -14,11 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
@@ -57,6 +60,8 @@ final class Runner implements AutoCloseable {
     /** Says why it cannot isolate a process; empty if it can. */
     private final CompletableFuture<String> problem;
 
+    private final ReentrantLock builtImages = new ReentrantLock();
+    private final Set<String> loaded = new HashSet<>();
     private @Nullable Sandbox owner;
     private @Nullable Path folder;
 
@@ -231,35 +236,54 @@ final class Runner implements AutoCloseable {
                     .min(Comparator.naturalOrder())
                     .orElse(found.path("Id").asText());
         }
-        List<Integer> ports = namesIn(found.at("/Config/ExposedPorts"))
-                .filter(name -> name.matches("[1-9]\\d{0,4}(/tcp)?"))
-                .map(name -> Integer.valueOf(name.replace("/tcp", "")))
-                .sorted()
-                .toList();
-        return new Image(
-                reference, ports, namesIn(found.at("/Config/Volumes")).sorted().toList(), checkOf(found));
-    }
-
-    private static List<String> checkOf(JsonNode image) {
-        List<String> test = image.at("/Healthcheck/Test")
-                .valueStream()
-                .map(JsonNode::asText)
-                .toList();
-        if (test.size() < 2) {
-            return List.of();
-        }
-        return test.getFirst().equals("CMD-SHELL")
-                ? List.of("/bin/sh", "-c", test.get(1))
-                : test.subList(1, test.size());
-    }
-
-    private static Stream<String> namesIn(JsonNode object) {
-        return object.propertyStream().map(Map.Entry::getKey);
+        return Image.of(reference, found.path("Config"), found.path("Healthcheck"));
     }
 
     /** Pulls the image unless the node has it, so that the download does not count as the instance's start. */
     void fetch(String image) throws InterruptedException {
         var _ = inspect(image, image.startsWith("localhost/") ? "never" : "missing");
+    }
+
+    /** Returns the name under which Podman has an image. Nodes that share a machine each have their own for a built one. */
+    String nameOf(String image) {
+        return Origin.isBuilt(image) ? builtPrefix() + image.substring(image.lastIndexOf('/') + 1) : image;
+    }
+
+    private String builtPrefix() {
+        return "localhost/meridian-built/"
+                + Integer.toHexString(node.folder().toAbsolutePath().toString().hashCode()) + "/";
+    }
+
+    /** Gives Podman the image of a build, unless it has that. */
+    void load(String image, Path build) throws InterruptedException {
+        builtImages.lockInterruptibly();
+        try {
+            loaded.add(image);
+            var _ = inspect(nameOf(image), "dir:" + build.resolve("00"));
+        } finally {
+            builtImages.unlock();
+        }
+    }
+
+    /** Deletes the other built images. It does nothing while one is being loaded. */
+    void retainBuilt(Supplier<Set<String>> used) throws InterruptedException {
+        if (!builtImages.tryLock()) {
+            return;
+        }
+        try {
+            Set<String> kept = used.get();
+            // After a start of the node, the first such request also finds the images from before that.
+            if (!kept.containsAll(loaded)) {
+                RunnerRequest request = new RunnerRequest(
+                        "prune",
+                        builtPrefix(),
+                        String.join("\n", kept.stream().map(this::nameOf).toList()));
+                var _ = request(request, "done", PULL_TIMEOUT);
+                loaded.retainAll(kept);
+            }
+        } finally {
+            builtImages.unlock();
+        }
     }
 
     private JsonNode inspect(String image, String pull) throws InterruptedException {
