@@ -1,5 +1,14 @@
-import { useRef } from "preact/hooks";
-import type { DeployInstanceSummary, DeployJobStatus, DeployReleaseSummary, DeployRunSummary, DeployStatus, DeployVolumeStatus, NodeApplication } from "@console/api";
+import type {
+  DeployInstanceSummary,
+  DeployJobStatus,
+  DeployReleaseSummary,
+  DeployRunSummary,
+  DeployServiceStatus,
+  DeployStatus,
+  DeployUsage,
+  DeployVolumeStatus,
+  NodeApplication,
+} from "@console/api";
 import { get, may, pathOf, send } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Chart } from "@console/pieces/chart";
@@ -11,13 +20,11 @@ import { link, place } from "@console/place";
 import { usePolled, useRequest } from "@console/request";
 import { bytes, count, duration, exactly, say, several } from "@console/text";
 import type { State } from "@console/types";
-import { type Counts, type Rates, ratesBetween } from "./traffic";
 
 type Listed = NodeApplication & { status: DeployStatus };
-type Instance = DeployInstanceSummary & { service: string; region: string };
+type Instance = DeployInstanceSummary & { service: string; region: string; usage?: DeployUsage["instances"][number] | undefined };
 
 const REFRESH = 2000;
-const POINTS_MAX = 300;
 const ROWS_SHOWN = 10;
 const LOG_LINES = 40;
 
@@ -56,12 +63,22 @@ const INSTANCES: Column<Instance>[] = [
   { title: "Instance", class: "name", cell: (row) => row.status.id },
   { title: "Region", cell: (row) => row.region },
   { title: "Node", class: "mid", cell: (row) => row.status.node },
+  { title: "Address", class: "wide", cell: (row) => row.status.address },
   { title: "Phase", cell: (row) => labelled(row.status.phase) },
   { title: "Release", class: "n", cell: (row) => row.status.release ?? "" },
   { title: "Restarts", class: "n mid", cell: (row) => row.status.restarts },
+  { title: "Memory", class: "n", cell: ({ usage }) => usage && bytes(usage.memoryBytes) + (usage.memoryLimitBytes ? ` of ${bytes(usage.memoryLimitBytes)}` : "") },
+  { title: "CPU", class: "n", cell: ({ usage }) => (typeof usage?.cpuPercent === "number" ? `${Math.round(usage.cpuPercent)} %` : "") },
   { title: "Requests", class: "n", cell: ({ responses }) => count(responses.count) },
   { title: "Errors", class: "n", cell: ({ responses }) => count(responses.errors) },
   { title: "Mean latency", class: "n", cell: ({ responses }) => (responses.count ? say(responses.latencySeconds / responses.count, "s") : "") },
+];
+const SERVICES: Column<DeployServiceStatus>[] = [
+  { title: "Service", class: "name", cell: (row) => row.name },
+  { title: "Private addresses", class: "wrap", cell: ({ settings }) => settings?.addresses.join(", ") },
+  { title: "Links", class: "wrap", cell: ({ settings }) => Object.entries(settings?.links ?? {}).map(([address, to]) => `${address} to ${to}`).join(", ") },
+  { title: "Secrets", class: "wrap", cell: ({ settings }) => settings?.secrets.join(", ") },
+  { title: "Variables", class: "n", cell: ({ settings }) => Object.keys(settings?.variables ?? {}).length },
 ];
 const VOLUMES: Column<DeployVolumeStatus>[] = [
   { title: "Volume", class: "name", cell: (row) => row.name },
@@ -95,23 +112,36 @@ const RUNS: Column<DeployRunSummary>[] = [
   { title: "Message", class: "wrap", cell: (row) => row.message },
 ];
 
-/** The gateways keep only totals, so the chart begins when the page is opened. */
-function Traffic({ instances, at }: { instances: Instance[]; at: number }) {
-  const seen = useRef<{ last?: Counts; rates: Rates[] }>({ rates: [] }).current;
-  if (seen.last?.at !== at) {
-    const now = { at, byInstance: new Map(instances.map((each) => [each.status.id, each.responses])) };
-    if (seen.last) seen.rates = [...seen.rates.slice(1 - POINTS_MAX), ratesBetween(seen.last, now)];
-    seen.last = now;
-  }
-  const newest = seen.rates.at(-1);
-  const series = (["requests", "errors"] as const).map((name) => ({
-    name: `${name} per second`,
-    points: seen.rates.map((each) => ({ x: each.at, y: Math.round(each[name] * 10) / 10, label: exactly(each.at) })),
+function Variables({ service }: { service: DeployServiceStatus }) {
+  const lines = Object.entries(service.settings?.variables ?? {}).map(([name, value]) => (value ? `${name}=${value}` : name));
+  return <pre class="output">{lines.join("\n") || "Its file sets no variables."}</pre>;
+}
+
+function Differences({ name, number }: { name: string; number: number }) {
+  const requested = useRequest<DeployReleaseSummary>(pathTo(name, "release"), { number });
+  if (!requested.value) return <ErrorNotice requested={requested} />;
+  const { differences, message } = requested.value;
+  const lines = [...differences, message].filter(Boolean);
+  return <pre class="output">{lines.join("\n") || "It has not changed the file, or you may not change the application."}</pre>;
+}
+
+function Traffic({ usage }: { usage: DeployUsage }) {
+  const { traffic, endMillis, stepMillis } = usage;
+  const perSecond = (total: number) => Math.round((total / stepMillis) * 10_000) / 10;
+  const series = (["count", "errors"] as const).map((field) => ({
+    name: `${field === "count" ? "requests" : field} per second`,
+    points: traffic.map((each, index) => {
+      const at = endMillis - (traffic.length - 1 - index) * stepMillis;
+      return { x: at, y: perSecond(each[field]), label: exactly(at) };
+    }),
   }));
-  const about = newest && `${newest.requests.toFixed(1)} requests and ${newest.errors.toFixed(1)} errors per second`;
+  const newest = traffic.at(-1);
+  const about = newest?.count
+    ? `now ${perSecond(newest.count)} requests and ${perSecond(newest.errors)} errors per second, mean latency ${say(newest.latencySeconds / newest.count, "s")}`
+    : "in the last hour";
   return (
-    <Section title="Traffic" about={about && about + (newest.requests > 0 ? `, mean latency ${say(newest.latencySeconds, "s")}` : "")}>
-      {seen.rates.length > 1 ? <Chart type="line" axis="time" title="time" series={series} /> : <p class="note">Measuring…</p>}
+    <Section title="Traffic" about={about}>
+      <Chart type="line" axis="time" title="time" series={series} />
     </Section>
   );
 }
@@ -138,10 +168,11 @@ function Application({ name }: { name: string }) {
   const releases = useRequest<DeployReleaseSummary[]>(pathTo(name, "releases"), {}, REFRESH).value ?? [];
   const runs = useRequest<DeployRunSummary[]>(pathTo(name, "job-runs"), {}, REFRESH).value ?? [];
   const logs = useRequest<string[]>(pathTo(name, "logs"), { lines: LOG_LINES }, REFRESH).value ?? [];
+  const usage = useRequest<DeployUsage>(pathTo(name, "usage"), {}, REFRESH).value;
   const listed = usePolled("list", applications, REFRESH).value?.find((each) => each.name === name);
   const status = requested.value;
   if (!status) return <ErrorNotice requested={requested} />;
-  const instances = instancesOf(status);
+  const instances = instancesOf(status).map((each) => ({ ...each, usage: usage?.instances.find(({ id }) => id === each.status.id) }));
   const urls = status.services.flatMap((each) => each.urls);
   const resources = Object.groupBy(listed?.resources.filter((id) => !/^(role|releases)\//.test(id)) ?? [], (id) => id.split("/")[0] as string);
   const actions = (
@@ -172,7 +203,10 @@ function Application({ name }: { name: string }) {
           <Section title="Instances" about="with their responses at the gateways" end={actions}>
             <Table name="Instances" columns={INSTANCES} rows={instances} id={(row) => row.status.id} empty="No instance is running." />
           </Section>
-          <Traffic instances={instances} at={requested.at} />
+          {usage && <Traffic usage={usage} />}
+          <Section title="Services" about="open one for its variables">
+            <Table name="Services" columns={SERVICES} rows={status.services} id={(row) => row.name} more={(row) => <Variables service={row} />} />
+          </Section>
         </>
       )}
       {!!status.volumes?.length && (
@@ -180,8 +214,14 @@ function Application({ name }: { name: string }) {
           <Table name="Volumes" columns={VOLUMES} rows={status.volumes} id={(row) => row.name} />
         </Section>
       )}
-      <Section title="Releases" about="the newest first">
-        <Table name="Releases" columns={RELEASES} rows={releases.slice(0, ROWS_SHOWN)} id={(row) => String(row.number)} />
+      <Section title="Releases" about="the newest first; open one for its difference">
+        <Table
+          name="Releases"
+          columns={RELEASES}
+          rows={releases.slice(0, ROWS_SHOWN)}
+          id={(row) => String(row.number)}
+          more={(row) => <Differences name={name} number={row.number} />}
+        />
       </Section>
       {status.jobs.length > 0 && (
         <Section title="Jobs">

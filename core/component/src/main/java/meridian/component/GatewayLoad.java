@@ -25,6 +25,9 @@ public interface GatewayLoad {
     /** Returns the responses of those of the endpoints that a service has, since it has them. */
     Map<Address, Responses> responses(Set<Address> endpoints);
 
+    /** Returns those of all endpoints, by the names of their services. */
+    Map<String, Map<Address, Responses>> responsesByService();
+
     /**
      * @param errors those with a status from 500
      * @param latencySeconds the sum of all

@@ -10,6 +10,7 @@ import meridian.component.GatewayLoad;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.run.InstanceStatus;
+import meridian.run.InstanceUsage;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,10 @@ public final class DeployApi {
             "GET applications/{name}/status",
             "Returns an application's release, instances, jobs and secrets.",
             Status.class);
+    public static final ApiCall<String, Usage> USAGE = ApiCall.named(
+            "GET applications/{name}/usage",
+            "Returns the memory and the CPU of an application's instances, and its traffic in the last hour.",
+            Usage.class);
     public static final ApiCall<String, ReleaseSummary[]> RELEASES = ApiCall.named(
             "GET applications/{name}/releases",
             "Lists an application's releases, the newest first.",
@@ -153,8 +158,29 @@ public final class DeployApi {
             @JsonPropertyDescription("The volume.") String volume,
             @JsonPropertyDescription("Its new node.") String node) {}
 
-    /** @param source its build or its image */
-    public record ServiceStatus(String name, String source, List<String> urls, List<RegionStatus> regions) {}
+    /**
+     * @param source its build or its image
+     * @param settings null from a node of version 1.0.0
+     */
+    public record ServiceStatus(
+            String name,
+            String source,
+            List<String> urls,
+            List<RegionStatus> regions,
+            @Nullable ServiceSettings settings) {}
+
+    /**
+     * @param addresses at which the application's other services reach it
+     * @param links the resources that it reaches, by their addresses
+     * @param variables those of its file. Only users who may change the application get the values
+     * @param secrets their names
+     */
+    public record ServiceSettings(
+            List<String> addresses, Map<String, String> links, Map<String, String> variables, List<String> secrets) {}
+
+    /** @param traffic the responses in each step, the oldest first. A gateway loses its part when it restarts */
+    public record Usage(
+            List<InstanceUsage> instances, long endMillis, long stepMillis, List<GatewayLoad.Responses> traffic) {}
 
     public record RegionStatus(String region, Condition condition, List<InstanceSummary> instances) {}
 

@@ -16,7 +16,6 @@ import meridian.api.Endpoints;
 import meridian.api.Releases;
 import meridian.api.Request;
 import meridian.base.Spelling;
-import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.deploy.build.BuildApi;
 import meridian.deploy.state.DeployState;
@@ -38,8 +37,10 @@ final class DeployOperations {
     private final DeployState state;
     private final ReleaseResource releases;
     private final StatusReader statuses;
+    private final UsageReader usage;
 
-    DeployOperations(Parts parts, ReleaseResource releases) {
+    DeployOperations(Parts parts, ReleaseResource releases, UsageReader usage) {
+        this.usage = usage;
         this.parts = parts;
         this.state = parts.state();
         this.releases = releases;
@@ -50,7 +51,11 @@ final class DeployOperations {
         parts.node().api().serveReleases(releases);
         parts.node().api().serve(new QuotaResource(parts.runtime().quotas()));
         Endpoints api = parts.node().api().forUsersOf(Releases.PERMISSION);
-        api.read(DeployApi.STATUS, (request, name) -> statuses.status(readable(request, name)));
+        api.read(
+                DeployApi.STATUS,
+                (request, name) ->
+                        statuses.status(readable(request, name), request.may(Releases.PERMISSION, Action.WRITE, name)));
+        api.local(DeployApi.USAGE, (request, name) -> usage.of(readable(request, name)));
         api.read(
                 DeployApi.RELEASES,
                 (request, name) -> state.releases(readable(request, name)).stream()
@@ -93,7 +98,12 @@ final class DeployOperations {
                 () -> DeployApi.RunSummary.of(
                         wanted.job(),
                         parts.scheduler()
-                                .request(application, wanted.job(), command, wanted.interactive(), seconds.map(Duration::ofSeconds))));
+                                .request(
+                                        application,
+                                        wanted.job(),
+                                        command,
+                                        wanted.interactive(),
+                                        seconds.map(Duration::ofSeconds))));
     }
 
     private void registerRuns(Endpoints api) {

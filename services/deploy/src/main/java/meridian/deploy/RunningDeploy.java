@@ -3,8 +3,6 @@ package meridian.deploy;
 import static meridian.server.Refusal.Code.REFUSED;
 import static meridian.server.Refusal.Code.UNAVAILABLE;
 
-import java.util.function.Supplier;
-import meridian.component.DatabasePrimaries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Formats;
@@ -28,6 +27,7 @@ import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.DatabasePrimaries;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.ResourceImpact;
@@ -73,6 +73,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     private final CompletableFuture<Job> rollouts = new CompletableFuture<>();
     private final CompletableFuture<Job> schedules = new CompletableFuture<>();
     private final CompletableFuture<Job> runs = new CompletableFuture<>();
+    private final CompletableFuture<Job> traffic = new CompletableFuture<>();
     private final List<Runnable> unwatch;
 
     /** The applications whose builds or logs may have been here after the last cleanup. */
@@ -93,12 +94,17 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         this.cache = new BuildCache(node, parts.builds(), runtime.onThisNode());
         this.runner = new Runner(node, state, parts.commands(), runtime, () -> runs.thenAccept(Job::trigger));
         node.services().offer(ReleaseInputs.class, this);
-        new DeployOperations(parts, releases).register();
+        UsageReader usage = new UsageReader(parts);
+        new DeployOperations(parts, releases, usage).register();
 
         Jobs jobs = node.jobs();
         rollouts.complete(jobs.onLeader("rollouts", IDLE_INTERVAL, this::rollOut));
         schedules.complete(jobs.onLeader("schedules", IDLE_INTERVAL, _ -> schedule()));
         runs.complete(jobs.every("runs", Jobs.UNTIL_TRIGGERED, runner::reconcile));
+        traffic.complete(jobs.every(
+                "traffic",
+                TrafficHistory.INTERVAL,
+                () -> traffic.join().setInterval(usage.sample() ? TrafficHistory.INTERVAL : Jobs.UNTIL_TRIGGERED)));
         Job local = jobs.every("local-files", IDLE_INTERVAL, this::keepLocalFiles);
         node.residencies().onChange(local::trigger);
         node.access().onChange(rollouts.join()::trigger);
@@ -112,7 +118,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                 node.state()
                         .watch(
                                 DeployState.DEPLOYMENTS,
-                                () -> Stream.of(rollouts.join(), schedules.join(), local, count)
+                                () -> Stream.of(rollouts.join(), schedules.join(), traffic.join(), local, count)
                                         .forEach(Job::trigger)),
                 node.state()
                         .watch(
@@ -208,7 +214,8 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
             for (int number : deployment.live()) {
                 Programs programs = state.release(application, number).programs();
                 programs.processes().forEach((name, process) -> {
-                    if (programs.possibleRegionsOf(name).contains(node.cluster().self().region())) {
+                    if (programs.possibleRegionsOf(name)
+                            .contains(node.cluster().self().region())) {
                         BuildCache.Key.of(process.origin()).ifPresent(wanted::add);
                     }
                 });

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import meridian.deploy.state.Run;
 import meridian.run.GroupName;
 import meridian.run.InstanceStatus.Phase;
 import meridian.run.Logs;
+import meridian.run.ProcessSpec;
 import meridian.run.ReleaseProcess;
 import meridian.server.Refusal;
 
@@ -140,7 +142,7 @@ public final class StatusReader {
                 differences);
     }
 
-    DeployApi.Status status(String application) {
+    DeployApi.Status status(String application, boolean withValues) {
         Deployment deployment = parts.deployment(application);
         Map<String, Service> specs = new LinkedHashMap<>();
         deployment
@@ -161,7 +163,8 @@ public final class StatusReader {
                         regions(
                                 new GroupName(application, each.getKey()),
                                 pools.getOrDefault(each.getKey(), Map.of()),
-                                responses)))
+                                responses),
+                        settingsOf(each.getKey(), each.getValue().process(), withValues)))
                 .toList();
         List<DeployApi.JobStatus> jobs =
                 state.release(application, deployment.current()).programs().jobs().entrySet().stream()
@@ -192,6 +195,28 @@ public final class StatusReader {
                 .orElseGet(() -> status.apply(
                         services.isEmpty() && jobs.isEmpty() ? DeployApi.State.EMPTY : DeployApi.State.HEALTHY,
                         failed));
+    }
+
+    private static DeployApi.ServiceSettings settingsOf(String name, ReleaseProcess process, boolean withValues) {
+        ProcessSpec spec = process.spec();
+        List<String> addresses = spec.listens()
+                ? Stream.concat(Stream.of(spec.ports().ofService()), spec.ports().exposed().stream())
+                        .map(port -> name + ":" + port)
+                        .toList()
+                : List.of();
+        Map<String, String> links = new LinkedHashMap<>();
+        spec.needs()
+                .links()
+                .forEach(link -> links.put(
+                        link.host() + ":" + link.port(),
+                        link.leadsToCache() ? "cache" : "database " + link.database()));
+        Map<String, String> variables = new TreeMap<>(spec.env());
+        variables.replaceAll((_, value) -> withValues ? value : "");
+        return new DeployApi.ServiceSettings(
+                addresses,
+                links,
+                variables,
+                List.copyOf(process.origin().secrets().keySet()));
     }
 
     private List<DeployApi.RegionStatus> regions(

@@ -1,5 +1,6 @@
 package meridian.edge;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,5 +50,16 @@ final class ScaledServices implements GatewayLoad {
                 .flatMap(Service::responses)
                 .filter(each -> endpoints.contains(each.getKey()))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, GatewayLoad.Responses::plus));
+    }
+
+    @Override
+    public synchronized Map<String, Map<Address, GatewayLoad.Responses>> responsesByService() {
+        Map<String, Map<Address, GatewayLoad.Responses>> all = new HashMap<>();
+        services.forEach((name, service) -> all.put(
+                name,
+                service.responses()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, Map.Entry::getValue, GatewayLoad.Responses::plus))));
+        return all;
     }
 }

@@ -1,13 +1,13 @@
 package meridian.run;
 
-import java.util.Set;
-import java.util.function.Supplier;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import meridian.base.NodeId;
 import meridian.cluster.Table;
 
@@ -35,7 +35,13 @@ public interface ProcessRuntime {
      * @param hasStream whether a user will {@link Streams#attach} to it. Its output is then not logged
      * @param confirm returns whether the cluster still wants it to run, by a linearizable read
      */
-    Execution startRun(GroupName group, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm);
+    Execution startRun(
+            GroupName group,
+            String id,
+            ProcessTemplate template,
+            boolean hasStream,
+            Duration lease,
+            BooleanSupplier confirm);
 
     /** Returns the time after the last possible confirmation by which a run has certainly ended. */
     Duration timeToEnd(Duration lease);
@@ -48,6 +54,9 @@ public interface ProcessRuntime {
 
     /** Returns whether an application still has an instance or a run, as far as that can be observed. */
     boolean hasProcesses(String application);
+
+    /** Measures the instances of an application on the nodes that respond. */
+    List<InstanceUsage> usageOf(String application);
 
     /** Returns why a region cannot run this demand. It returns nothing if the region's capacity is unknown at present. */
     Optional<String> fitProblem(String region, Demand demand);

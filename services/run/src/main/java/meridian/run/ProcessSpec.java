@@ -204,6 +204,8 @@ public record ProcessSpec(
         /** Each takes a port on its node, and one on each node of its peers. */
         private static final int PER_KEY_MAX = 16;
 
+        private static final int HTTP_PORT = 80;
+
         /** Of the ports that an image exposes, these are the most likely to serve HTTP. */
         private static final List<Integer> USUAL = List.of(80, 8080, 3000, 8000);
 
@@ -245,6 +247,11 @@ public record ProcessSpec(
                     .forEach((key, list) -> fields.check(
                             list.size() <= PER_KEY_MAX, key, key + " has more than " + PER_KEY_MAX + " ports"));
             return ports;
+        }
+
+        /** Returns the port at the name of its service that leads to its main port. */
+        public int ofService() {
+            return main > 0 ? main : HTTP_PORT;
         }
 
         /** Returns whether others can connect to a port that it declares. */
@@ -325,7 +332,7 @@ public record ProcessSpec(
                     secretFiles,
                     generated,
                     fields.values("after", Kinds.NAME, "The services that must be ready before it starts."),
- Link.read(fields));
+                    Link.read(fields));
         }
 
         /** Returns the hashes of the builds that have its files. A valid process has at most one. */

@@ -126,6 +126,13 @@ public final class Child {
         return pids.stream().flatMap(pid -> ProcessTable.Entry.of(pid).stream()).toList();
     }
 
+    /** Measures the memory that counts towards its limit. */
+    public long memoryBytes() {
+        return members(POLL_INTERVAL).stream()
+                .mapToLong(ProcessTable.Entry::proportionalBytes)
+                .sum();
+    }
+
     /** Returns the addresses on which a socket of the child's network listens for TCP. */
     public List<InetSocketAddress> listeners() {
         List<ProcessTable.Entry> members = members(POLL_INTERVAL);

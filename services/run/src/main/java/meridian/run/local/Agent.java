@@ -36,6 +36,7 @@ import meridian.run.Execution;
 import meridian.run.GroupName;
 import meridian.run.InstanceStatus;
 import meridian.run.InstanceStatus.Phase;
+import meridian.run.InstanceUsage;
 import meridian.run.ProcessTemplate;
 import meridian.run.Quotas;
 import meridian.run.ReleaseProcess;
@@ -157,6 +158,13 @@ final class Agent implements AutoCloseable {
                 .flatMap(ManagedProcess::running);
     }
 
+    List<InstanceUsage> usageOf(String application) {
+        return processes.values().stream()
+                .filter(process -> process.template.application().equals(Optional.of(application)))
+                .flatMap(process -> process.usage().stream())
+                .toList();
+    }
+
     /** Returns those of this node's instances and runs. */
     List<ProcessTemplate> templates() {
         return Stream.concat(
@@ -209,7 +217,12 @@ final class Agent implements AutoCloseable {
     }
 
     synchronized Execution execute(
-            String log, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm) {
+            String log,
+            String id,
+            ProcessTemplate template,
+            boolean hasStream,
+            Duration lease,
+            BooleanSupplier confirm) {
         LocalExecution execution = new LocalExecution(this, log, id, template, hasStream, lease, confirm);
         executions.add(execution);
         execution.outcome().thenRun(() -> {

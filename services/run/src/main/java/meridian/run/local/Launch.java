@@ -415,6 +415,11 @@ final class Launch {
         start.close();
     }
 
+    long memoryBytes() {
+        Child started = child;
+        return started == null ? 0 : started.memoryBytes();
+    }
+
     Optional<Isolation> isolation() {
         return isolation;
     }

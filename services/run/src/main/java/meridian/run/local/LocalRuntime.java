@@ -2,8 +2,6 @@ package meridian.run.local;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
-import java.util.function.Supplier;
-import meridian.run.Streams;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
@@ -27,11 +27,13 @@ import meridian.run.GroupName;
 import meridian.run.Image;
 import meridian.run.InstanceGroup;
 import meridian.run.InstanceSet;
+import meridian.run.InstanceUsage;
 import meridian.run.Logs;
 import meridian.run.ProcessRuntime;
 import meridian.run.ProcessTemplate;
 import meridian.run.Quotas;
 import meridian.run.ReleaseProcess;
+import meridian.run.Streams;
 import meridian.run.Volumes;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -53,6 +55,7 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     private final Rpc<Boolean, Capacity> capacities;
     private final Rpc<String, Image> pin;
     private final Rpc<String, Boolean> hasProcesses;
+    private final Rpc<String, InstanceUsage[]> usage;
 
     /** @param applicationOfTarget returns the application whose file declares a target, for the residency of its output */
     public LocalRuntime(
@@ -70,6 +73,9 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
         var _ = cluster.rpc(
                 Rpc.Spec.of("deploy-pin-image", String.class, String.class),
                 image -> Refusal.unlessStopping(() -> agent.runner.pin(image)).reference());
+        this.usage = cluster.rpc(
+                Rpc.Spec.bulk("run-usage", String.class, InstanceUsage[].class),
+                application -> agent.usageOf(application).toArray(InstanceUsage[]::new));
         this.hasProcesses = cluster.rpc(
                 Rpc.Spec.of("deploy-has-processes", String.class, Boolean.class),
                 application -> !agent.templatesOf(application).isEmpty());
@@ -87,7 +93,12 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
 
     @Override
     public Execution startRun(
-            GroupName group, String id, ProcessTemplate template, boolean hasStream, Duration lease, BooleanSupplier confirm) {
+            GroupName group,
+            String id,
+            ProcessTemplate template,
+            boolean hasStream,
+            Duration lease,
+            BooleanSupplier confirm) {
         return agent.execute(group.toString(), id, template, hasStream, lease, confirm);
     }
 
@@ -115,6 +126,13 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     @Override
     public boolean hasProcesses(String application) {
         return hasProcesses.callAll(application, PROCESSES_TIMEOUT).join().containsValue(true);
+    }
+
+    @Override
+    public List<InstanceUsage> usageOf(String application) {
+        return usage.callAll(application, PROCESSES_TIMEOUT).join().values().stream()
+                .flatMap(Stream::of)
+                .toList();
     }
 
     /** A region with a node that does not respond is not checked: its outage must not block releases. */

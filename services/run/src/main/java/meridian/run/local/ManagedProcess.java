@@ -20,6 +20,7 @@ import meridian.base.Ticker;
 import meridian.component.ServiceDirectory;
 import meridian.run.InstanceStatus;
 import meridian.run.InstanceStatus.Phase;
+import meridian.run.InstanceUsage;
 import meridian.run.ProcessSpec;
 import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseProcess;
@@ -54,6 +55,7 @@ final class ManagedProcess implements Supervisor.Program {
     final String id;
     final ProcessTemplate template;
     private final ProcessSpec spec;
+    private final HealthCheckLines checkLines;
     private final Agent agent;
     private final Ticker ticker;
     private final CompletableFuture<Supervisor> supervisor = new CompletableFuture<>();
@@ -72,6 +74,7 @@ final class ManagedProcess implements Supervisor.Program {
         this.id = id;
         this.template = template;
         this.spec = template.spec();
+        this.checkLines = new HealthCheckLines(spec.health());
         this.ticker = agent.node.environment().ticker();
     }
 
@@ -122,6 +125,9 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public boolean log(String line) {
+        if (checkLines.take(line)) {
+            return false;
+        }
         agent.logs().write(target, id, template, line);
         launch.ifPresent(each -> each.explain(line));
         return false;
@@ -161,6 +167,16 @@ final class ManagedProcess implements Supervisor.Program {
     /** Returns its start while the process of that runs. */
     Optional<Launch> running() {
         return run.filter(each -> each.process.isAlive()).flatMap(_ -> launch);
+    }
+
+    Optional<InstanceUsage> usage() {
+        long limit = spec.limits().memoryBytes();
+        return running()
+                .map(started -> new InstanceUsage(
+                        id,
+                        started.memoryBytes(),
+                        limit == ProcessSpec.UNLIMITED ? null : limit,
+                        run.orElseThrow().cpuPercent()));
     }
 
     Optional<ServiceDirectory.Registration> registration() {
@@ -312,6 +328,7 @@ final class ManagedProcess implements Supervisor.Program {
                     || launch.orElseThrow().isPaused()) {
                 return true;
             }
+            checkLines.expect(failed == 0 && template instanceof ReleaseProcess);
             Optional<String> failure = check();
             failed = failure.isPresent() ? failed + 1 : 0;
             if (failed == RESTART_CHECKS) {

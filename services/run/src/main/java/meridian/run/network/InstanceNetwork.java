@@ -1,9 +1,5 @@
 package meridian.run.network;
 
-import meridian.access.Caller;
-import meridian.run.Link;
-import meridian.server.PortOwner;
-import java.util.OptionalInt;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import meridian.access.Caller;
 import meridian.api.Releases;
 import meridian.base.Address;
 import meridian.base.NodeId;
@@ -34,6 +32,8 @@ import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.component.NodeContext;
 import meridian.component.ServiceDirectory;
+import meridian.run.Link;
+import meridian.server.PortOwner;
 import meridian.server.PrivateNetwork;
 import meridian.server.Sockets;
 import org.jspecify.annotations.Nullable;
@@ -210,7 +210,8 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
                                     node,
                                     link,
                                     caller,
-                                    (client, server) -> PortOwner.userOfClient(client, server).equals(OptionalInt.of(user)),
+                                    (client, server) -> PortOwner.userOfClient(client, server)
+                                            .equals(OptionalInt.of(user)),
                                     application.linkConnections));
                 }
                 update(peer.application(), List.of(attachment), current);
@@ -358,7 +359,7 @@ public final class InstanceNetwork implements PrivateNetwork, ServiceDirectory.A
                     next.put(
                             new Address(
                                     Peer.hostOfService(member.service()),
-                                    isMain ? member.portOfService() : port.number()),
+                                    isMain ? member.process().spec().ports().ofService() : port.number()),
                             () -> balancer.next(isMain ? 0 : port.number()));
                 }
             }

@@ -19,7 +19,6 @@ public record Peer(String id, NodeId node, ReleaseProcess process) {
     private static final int FIRST_SERVICE_ADDRESS = 241 << 24;
 
     private static final int SERVICE_ADDRESSES = 1 << 24;
-    private static final int HTTP_PORT = 80;
 
     public record Port(int number, PrivateNetwork.Protocol protocol) {
         public static Port tcp(int number) {
@@ -65,12 +64,6 @@ public record Peer(String id, NodeId node, ReleaseProcess process) {
             return 0;
         }
         return spec.ports().main() > 0 ? spec.ports().main() : FIRST_DEFAULT_PORT + hash(id, DEFAULT_PORTS);
-    }
-
-    /** Returns the port at the name of its service that leads to its main port. */
-    int portOfService() {
-        int declared = process.spec().ports().main();
-        return declared > 0 ? declared : HTTP_PORT;
     }
 
     /** Returns the ports at which it can be reached. */
