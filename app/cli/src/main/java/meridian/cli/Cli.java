@@ -59,7 +59,7 @@ public final class Cli implements Runnable {
     public static int execute(Installation installation, String... arguments) {
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, false, StandardCharsets.UTF_8);
-        Screen screen = new Screen(out, err, Installation.calledAs());
+        Screen screen = new Screen(out, err, Installation.calledAs(), Optional.of(System.out));
         return commandLine(installation, screen, System.in, Machine.disk(), arguments)
                 .execute(arguments);
     }
