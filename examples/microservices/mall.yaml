@@ -18,6 +18,7 @@ services:
     command: [java, -XX:TieredStopAtLevel=1, -Xmx192m, -jar, orders.jar]
     env: {PGDATABASE: orders}
     memory: 640MiB
+    near: none
     start-timeout: 5m
     health: /actuator/health/readiness
     route: /orders
@@ -26,12 +27,14 @@ services:
     command: [java, -XX:TieredStopAtLevel=1, -Xmx192m, -jar, stock.jar]
     env: {PGDATABASE: stock}
     memory: 640MiB
+    near: none
     start-timeout: 5m
   payments:
     build: payments/target/payments.jar
     command: [java, -XX:TieredStopAtLevel=1, -Xmx192m, -jar, payments.jar]
     env: {PGDATABASE: payments}
     memory: 640MiB
+    near: none
     start-timeout: 5m
     health: /actuator/health/readiness
 

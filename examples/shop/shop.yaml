@@ -38,6 +38,7 @@ services:
     before: [node, src/setup.js]   # creates the tables, and uploads the images
     command: [node, --import, ./src/telemetry.js, src/web.js]
     memory: 384MiB
+    near: none                     # in every region; by default it would run only beside its database
     instances:
       max: 3
       signals: {rate: {target: 8}}
@@ -45,6 +46,7 @@ services:
     build: .
     command: [node, --import, ./src/telemetry.js, src/warehouse.js]
     memory: 384MiB
+    near: none
     secrets: [INVOICE_KEY]
     health: none
     watch: 5s                      # it shows quickly whether it works; the default for a worker is 20s

@@ -7,6 +7,7 @@ services:
     build: target/orders.jar
     command: [java, -XX:TieredStopAtLevel=1, -Xmx256m, -jar, orders.jar]
     memory: 768MiB
+    near: none    # in every region, and not only beside its database
     secrets: [PAYMENT_KEY]
     health: /actuator/health
     route: /

@@ -20,7 +20,7 @@ pipelines:
     sinks:
       copies: {from: orders, key: id, keys: {space: events, prefix: copy/}}
 services:
-  web: {build: ., command: [/usr/bin/python3, server.py], memory: 128MiB, health: /health}
+  web: {build: ., command: [/usr/bin/python3, server.py], memory: 128MiB, health: /health, near: none}
 jobs:
   report: {build: ., command: [cat, version], schedule: "@every 2m"}
 gateway:
