@@ -41,6 +41,7 @@ import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.deploy.state.Runs;
+import meridian.node.application.Applications;
 import meridian.run.GroupName;
 import meridian.run.Origin;
 import meridian.run.ProcessRuntime;
@@ -345,6 +346,13 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     public Map<String, String> secrets(Origin origin) {
         requireAllowedHere(origin);
         return parts.secrets().values(origin);
+    }
+
+    @Override
+    public boolean declares(String application, ResourceType type) {
+        return Applications.all(node).stream()
+                .filter(each -> each.name().equals(application))
+                .anyMatch(each -> each.resources().stream().anyMatch(id -> id.is(type)));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.deploy.build.Dockerfile;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +177,39 @@ class ContainerTest {
 
             app.commands.done("app delete shop --yes");
             Await.await("the node has deleted its images", () -> shell(builtImages), before::equals);
+        }
+    }
+
+    @Test
+    void an_uploaded_image_that_expands_beyond_the_quota_is_not_loaded(@TempDir Path saved, @TempDir Path image) {
+        createImage(image, "one");
+        shell("""
+                cd %s && truncate --size 8G zeros && tar --sparse --format posix -cf layer.tar zeros && rm zeros &&
+                printf '{"architecture": "amd64", "os": "linux", "rootfs": {"type": "layers", "diff_ids": ["sha256:%%s"]}}' $(sha256sum <layer.tar | cut -c -64) >config &&
+                echo '[{"Config": "config", "Layers": ["layer.tar"]}]' >manifest.json
+                """.formatted(saved));
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            var _ = Dockerfile.convert(saved, app.cluster.home().resolve("image"), Machine.disk());
+            app.deploy("", "jobs: {upload: {image: 'localhost/meridian-test:1', files: {/image: image}}}");
+            String hash = app.commands.done("export shop").replaceFirst("(?s).*(sha256:\\w{64})/00.*", "$1");
+            app.deploy("", "quota: {builds: 100MiB}", "jobs: {bomb: {build: 'image:" + hash + "'}}");
+
+            assertThat(app.commands.fails("app run shop bomb")).contains("its image takes more than 100 MiB");
+        }
+    }
+
+    @Test
+    void an_image_gets_the_variables_of_a_protocol_only_if_its_file_has_a_use_for_them(@TempDir Path image) {
+        createImage(image, "one");
+        String jobs = "jobs: {plain: {%1$s}, asking: {%1$s, env: {URL: $(AWS_ENDPOINT_URL)}}}"
+                .formatted("image: 'localhost/meridian-test:1', memory: 32MiB, command: [busybox, env]");
+        try (AppCluster app = new AppCluster("", "", "eu")) {
+            app.deploy("", jobs);
+            assertThat(app.commands.done("app run shop plain")).doesNotContain("AWS_");
+            assertThat(app.commands.done("app run shop asking")).contains("AWS_ACCESS_KEY_ID");
+
+            app.deploy("", jobs, "buckets: {shop-files: }");
+            assertThat(app.commands.done("app run shop plain")).contains("AWS_ACCESS_KEY_ID");
         }
     }
 

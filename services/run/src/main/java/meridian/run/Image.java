@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * @param check the command of its {@code HEALTHCHECK}; empty for none
  */
 public record Image(String reference, List<Integer> ports, List<String> volumes, List<String> check) {
+    private static final int PORT_MAX = 65_535;
+
     /**
      * @param configuration its object {@code config}
      * @param healthcheck its object of that name
@@ -22,6 +24,7 @@ public record Image(String reference, List<Integer> ports, List<String> volumes,
         List<Integer> ports = namesIn(configuration.path("ExposedPorts"))
                 .filter(name -> name.matches("[1-9]\\d{0,4}(/tcp)?"))
                 .map(name -> Integer.valueOf(name.replace("/tcp", "")))
+                .filter(port -> port <= PORT_MAX)
                 .sorted()
                 .toList();
         return new Image(

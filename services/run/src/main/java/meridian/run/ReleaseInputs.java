@@ -3,6 +3,7 @@ package meridian.run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import meridian.cluster.ResourceType;
 
 /** Gives the processes of applications their builds and secrets. Methods may block. */
 public interface ReleaseInputs {
@@ -17,6 +18,9 @@ public interface ReleaseInputs {
 
     /** Returns the values of its secrets, by name. */
     Map<String, String> secrets(Origin origin);
+
+    /** Returns whether an application's file declares a resource of this type. */
+    boolean declares(String application, ResourceType type);
 
     /** Returns whether the token with this id is about to be revoked, so that a new process needs another. */
     boolean isRetired(String application, String token);

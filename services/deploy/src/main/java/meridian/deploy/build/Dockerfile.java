@@ -88,7 +88,7 @@ public record Dockerfile(List<String> options) {
      */
     public Path build(String tag, Path scratch, LocalFiles files) {
         String program = program();
-        files.screen().print("Building " + tag + " with " + program + ".");
+        files.screen().remark("Building " + tag + " with " + program + ".");
         Path archive = scratch.resolve("image.tar");
         Path id = scratch.resolve("id");
         List<String> build = new ArrayList<>(List.of(program, "build", "--tag", tag, "--iidfile", id.toString()));
@@ -142,7 +142,7 @@ public record Dockerfile(List<String> options) {
     }
 
     /** Moves the files of an unpacked archive of {@code docker save} into a new folder. */
-    static Path convert(Path saved, Path folder, Disk disk) {
+    public static Path convert(Path saved, Path folder, Disk disk) {
         disk.createFolders(folder);
         JsonNode contents = Json.decode(disk.read(saved.resolve("manifest.json")), JsonNode.class)
                 .path(0);

@@ -19,7 +19,7 @@ class ComposeImportTest {
     private static final String POSTGRES =
             "db: {image: 'postgres:17', environment: [POSTGRES_USER=git, POSTGRES_PASSWORD=word, POSTGRES_DB=repos]}";
 
-    private record Files(Map<String, String> contents) implements ComposeImport.Folder {
+    record Files(Map<String, String> contents) implements ComposeImport.Folder {
         @Override
         public Optional<String> read(String path) {
             return Optional.ofNullable(contents.get(path));
@@ -234,6 +234,19 @@ class ComposeImportTest {
 
         assertThat(at(result, "/jobs").propertyStream().map(Map.Entry::getKey)).containsExactly("other", "seed");
         assertThat(at(result, "/services/web/before/0").asText()).isEqualTo("migrate");
+    }
+
+    @Test
+    void a_build_is_kept_also_for_a_service_that_uses_its_image() {
+        ComposeImport.Result result = ComposeImport.convert(
+                "services: {web: {image: own, build: {context: src, args: [A=b], ssh: x}}, worker: {image: own}}",
+                "wiki",
+                URI.create("http://wiki"),
+                new Files(Map.of()));
+
+        assertThat(at(result, "/services/worker/build").toString())
+                .isEqualTo("{\"context\":\"src\",\"args\":{\"A\":\"b\"}}");
+        assertThat(result.notes()).contains("Not carried over: ssh in the build of web.");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static meridian.server.Refusal.Code.REFUSED;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import meridian.access.ApiToken;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.api.Releases;
+import meridian.api.ResourceKind;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.PasswordSource;
@@ -29,6 +31,7 @@ import meridian.component.NodeContext;
 import meridian.component.NodeReport;
 import meridian.run.Link;
 import meridian.run.ProcessRuntime;
+import meridian.run.ProcessTemplate;
 import meridian.run.ReleaseInputs;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
@@ -65,11 +68,12 @@ final class ClientVariables {
     }
 
     /**
-     * @param links the variables of a protocol lead to the first of its links
+     * @param template the variables of a protocol lead to the first of its links
      * @param known the instance's other variables
      * @param folder in which the instance will find the files
      */
-    Result of(String user, String host, List<Link> links, Map<String, String> known, Path folder) {
+    Result of(String user, String host, ProcessTemplate template, Map<String, String> known, Path folder) {
+        List<Link> links = template.spec().needs().links();
         NodeReport report = node.report();
         List<NodeReport.Port> ports = report.ports();
         Optional<ApiToken.Issued> token = tokenOf(user);
@@ -110,14 +114,35 @@ final class ClientVariables {
                         login,
                         Releases.applicationOf(user),
                         Optional.of(instance));
-                variables.putAll(protocol.environment(target));
-                protocol.systemProperties(target).forEach((name, value) -> addSystemProperty(variables, name, value));
+                Map<String, String> own = protocol.environment(target);
+                if (hasUseFor(template, component, own.keySet())) {
+                    variables.putAll(own);
+                    protocol.systemProperties(target)
+                            .forEach((name, value) -> addSystemProperty(variables, name, value));
+                }
             }
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         Caller caller =
                 token.isPresent() ? new Caller.Token(user, token.get().token().id()) : new Caller.Certified(user);
         return new Result(variables, trust.map(TrustFiles::contents).orElse(Map.of()), caller);
+    }
+
+    /**
+     * The programs in images take a variable such as REDIS_HOST or PGSSLMODE as an instruction, also if they have a server of their
+     * own. So they get those of a component that keeps data only if their application has some there, or if their file names one.
+     */
+    private boolean hasUseFor(ProcessTemplate template, Component<?> component, Set<String> variables) {
+        List<ResourceKind<?, ?>> kinds =
+                component.resources().stream().filter(ResourceKind::holdsData).toList();
+        if (template.image().isEmpty() || kinds.isEmpty()) {
+            return true;
+        }
+        ReleaseInputs releases = node.services().use(ReleaseInputs.class);
+        return !Collections.disjoint(Expansion.referencesOf(template.spec()), variables)
+                || kinds.stream()
+                        .anyMatch(
+                                kind -> releases.declares(template.application().orElseThrow(), kind.type()));
     }
 
     private List<Permission> permissionsOf(String user) {

@@ -63,6 +63,13 @@ record Expansion(Map<String, String> variables, List<String> command) {
         }
     }
 
+    /** Returns the names that its variables and its command refer to. */
+    static Set<String> referencesOf(ProcessSpec spec) {
+        Set<String> names = referencesIn(spec.command());
+        names.addAll(referencesIn(List.copyOf(spec.env().values())));
+        return names;
+    }
+
     private static Set<String> referencesIn(List<String> texts) {
         return texts.stream()
                 .flatMap(text -> REFERENCE.matcher(text).results())

@@ -243,7 +243,8 @@ final class Launch {
         Map<String, String> secrets = release.secrets(origin);
         String image = origin.image();
         if (image != null && Origin.isBuilt(image)) {
-            agent.runner.load(image, directory);
+            agent.runner.load(
+                    image, directory, agent.quotas.of(origin.application()).buildBytes());
         } else if (image != null) {
             agent.runner.fetch(image);
         }
@@ -263,7 +264,7 @@ final class Launch {
         return agent.clientVariables.of(
                 account,
                 host,
-                spec.needs().links(),
+                template,
                 Expansion.of(spec, known).variables(),
                 isolation.isPresent() ? Isolation.FILES : temporary);
     }

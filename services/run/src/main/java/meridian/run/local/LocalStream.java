@@ -3,6 +3,7 @@ package meridian.run.local;
 import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -175,10 +175,12 @@ final class LocalStream {
             if (first < 0) {
                 return new Chunk(offset, Bytes.EMPTY, true);
             }
-            byte[] bytes = new byte[Math.min(1 + in.available(), Streams.CHUNK_BYTES_MAX)];
-            bytes[0] = (byte) first;
-            int more = in.readNBytes(bytes, 1, bytes.length - 1);
-            return new Chunk(offset, Bytes.wrap(Arrays.copyOf(bytes, 1 + more)), false);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            bytes.write(first);
+            while (in.available() > 0 && bytes.size() < Streams.CHUNK_BYTES_MAX) {
+                bytes.writeBytes(in.readNBytes(Math.min(in.available(), Streams.CHUNK_BYTES_MAX - bytes.size())));
+            }
+            return new Chunk(offset, Bytes.wrap(bytes.toByteArray()), false);
         } catch (SocketTimeoutException _) {
             return nothingAt(offset);
         } catch (IOException e) {

@@ -215,7 +215,7 @@ final class Runner implements AutoCloseable {
 
     /** Resolves a tag to a reference that always names the same image. An image of {@code localhost/} is not pulled. */
     Image pin(String image) throws InterruptedException {
-        JsonNode found = inspect(image, image.startsWith("localhost/") ? "never" : "always");
+        JsonNode found = inspect(image, image.startsWith("localhost/") ? "never" : "always", 0);
         String repository = Origin.repositoryOf(image);
         List<String> digests = found.path("RepoDigests")
                 .valueStream()
@@ -241,7 +241,7 @@ final class Runner implements AutoCloseable {
 
     /** Pulls the image unless the node has it, so that the download does not count as the instance's start. */
     void fetch(String image) throws InterruptedException {
-        var _ = inspect(image, image.startsWith("localhost/") ? "never" : "missing");
+        var _ = inspect(image, image.startsWith("localhost/") ? "never" : "missing", 0);
     }
 
     /** Returns the name under which Podman has an image. Nodes that share a machine each have their own for a built one. */
@@ -254,12 +254,19 @@ final class Runner implements AutoCloseable {
                 + Integer.toHexString(node.folder().toAbsolutePath().toString().hashCode()) + "/";
     }
 
-    /** Gives Podman the image of a build, unless it has that. */
-    void load(String image, Path build) throws InterruptedException {
+    /**
+     * Gives Podman the image of a build, unless it has that.
+     *
+     * @param bytesMax that it may take of the disk
+     */
+    void load(String image, Path build, long bytesMax) throws InterruptedException {
         builtImages.lockInterruptibly();
         try {
             loaded.add(image);
-            var _ = inspect(nameOf(image), "dir:" + build.resolve("00"));
+            var _ = inspect(
+                    nameOf(image),
+                    "dir:" + build.resolve("00"),
+                    Math.min(bytesMax, node.diskAlarm().reserve().in(folder()).spare()));
         } finally {
             builtImages.unlock();
         }
@@ -286,10 +293,10 @@ final class Runner implements AutoCloseable {
         }
     }
 
-    private JsonNode inspect(String image, String pull) throws InterruptedException {
+    private JsonNode inspect(String image, String pull, long bytesMax) throws InterruptedException {
         Optional<String> reason = problem();
         Refusal.unless(reason.isEmpty(), REFUSED, "this node cannot run images: " + reason.orElse(""));
-        String description = request(new RunnerRequest("image", image, pull), "image", PULL_TIMEOUT);
+        String description = request(new RunnerRequest("image", image, pull, bytesMax), "image", PULL_TIMEOUT);
         return Json.decode(Bytes.utf8(description).array(), JsonNode.class).path(0);
     }
 
