@@ -19,7 +19,9 @@ case " $* " in
   # Small and quick to start, rather than fast under load.
   " dev "*) settings=node options="-XX:+UseSerialGC -Xms64m -Xmx512m -XX:TieredStopAtLevel=1" ;;
   # Only the optimizing compiler uses the processor's AES and SHA instructions.
-  " backup verify "* | " backup restore "*) options=-XX:TieredStopAtLevel=4 ;;
+  " backup verify "* | " backup restore "* | " apply "* | " diff "* | " files cp "* | " app exec "* | " app run "* | " app forward "*)
+    options=-XX:TieredStopAtLevel=4
+    ;;
   " aot-train "*) settings=node ;;
   # By default glibc has eight arenas for each processor. Each keeps several MiB of free memory, which no other one can use.
   *" --foreground "*)
