@@ -32,6 +32,10 @@ final class RolloutPlan {
 
     private static final Duration ROUTES_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration STALL_MARGIN = Duration.ofMinutes(1);
+
+    /** A rollout waits this much longer while a node fetches a build or an image. */
+    private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final ReleaseChange change;
@@ -41,7 +45,7 @@ final class RolloutPlan {
     private Optional<Rollout> last = Optional.empty();
     private long progressMillis;
     private long healthyMillis = NEVER;
-    private long mostReady;
+    private long mostSteps;
 
     /**
      * What the leader sees.
@@ -60,6 +64,12 @@ final class RolloutPlan {
             Optional<String> routesProblem) {
         Optional<ScaleApi.Live> pool(String service, String region) {
             return Optional.ofNullable(pools.getOrDefault(service, Map.of()).get(region));
+        }
+
+        Stream<InstanceStatus> allInstances() {
+            return pools.values().stream()
+                    .flatMap(regions -> regions.values().stream())
+                    .flatMap(pool -> pool.instances().stream());
         }
 
         /** Returns those that are not being stopped. */
@@ -106,17 +116,21 @@ final class RolloutPlan {
         return Objects.equals(instance.release(), change.next().number());
     }
 
+    private static boolean hasStarted(InstanceStatus instance) {
+        return instance.pid() != 0 || instance.restarts() > 0;
+    }
+
     Step next(Rollout rollout, Observation seen) {
         boolean hasMoved = !last.equals(Optional.of(rollout.doing("")));
         last = Optional.of(rollout.doing(""));
-        long ready = seen.pools.values().stream()
-                .flatMap(regions -> regions.values().stream())
-                .flatMap(pool -> pool.instances().stream())
-                .filter(each -> each.phase() == Phase.READY && isNew(each) != (rollout.stage() == Stage.ROLLBACK))
-                .count();
-        if (hasMoved || ready > mostReady) {
+        // An instance makes two steps: its process starts, and it becomes ready.
+        long steps = seen.allInstances()
+                .filter(each -> isNew(each) != (rollout.stage() == Stage.ROLLBACK) && hasStarted(each))
+                .mapToLong(each -> each.phase() == Phase.READY ? 2 : 1)
+                .sum();
+        if (hasMoved || steps > mostSteps) {
             progressMillis = seen.millis;
-            mostReady = ready;
+            mostSteps = steps;
         }
         if (hasMoved) {
             healthyMillis = NEVER;
@@ -272,7 +286,8 @@ final class RolloutPlan {
                         + timeouts.drain().toMillis())
                 .max()
                 .orElse(0);
-        return seen.millis - progressMillis > longest + STALL_MARGIN.toMillis();
+        boolean isFetching = seen.allInstances().anyMatch(each -> each.phase() == Phase.STARTING && !hasStarted(each));
+        return seen.millis - progressMillis > longest + STALL_MARGIN.toMillis() + (isFetching ? FETCH_TIMEOUT.toMillis() : 0);
     }
 
     private Step nextRegion(Rollout rollout) {

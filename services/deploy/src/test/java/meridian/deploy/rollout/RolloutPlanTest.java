@@ -37,6 +37,8 @@ class RolloutPlanTest {
         NONE,
         /** Both releases fail a third of their requests. */
         OUTAGE,
+        /** The first region takes eight minutes to fetch the image, and then one to start it. */
+        SLOW_FETCH,
         CRASHES,
         CRASHES_IN_US,
         NEVER_STARTS,
@@ -63,6 +65,7 @@ class RolloutPlanTest {
         private final Set<String> reached = new LinkedHashSet<>();
         private Rollout rollout = Rollout.at(Rollout.Stage.COMMANDS);
         private RolloutPlan plan = new RolloutPlan(CHANGE);
+        private long millis;
 
         Simulation(Defect defect, long seed) {
             this.defect = defect;
@@ -78,7 +81,7 @@ class RolloutPlanTest {
         }
 
         Release.State run() {
-            for (long millis = 0; millis < 3_600_000; millis += STEP_MILLIS) {
+            for (millis = 0; millis < 3_600_000; millis += STEP_MILLIS) {
                 if (random.nextInt(2000) == 0) {
                     plan = new RolloutPlan(CHANGE);
                 }
@@ -118,7 +121,7 @@ class RolloutPlanTest {
                 assertThat(commands.values()).map(Run::state).containsExactly(Run.State.SUCCEEDED);
                 reached.add(region);
             }
-            wanted.forEach(release -> own.putIfAbsent(release, instance(region, release, Phase.STARTING, 0)));
+            wanted.forEach(release -> own.putIfAbsent(release, InstanceStatus.withoutProcess(region + release, region, Phase.PENDING)));
             own.replaceAll((release, each) ->
                     each.phase() == Phase.READY || random.nextInt(6) > 0 ? each : start(region, release, each));
             if (Objects.requireNonNull(own.get(wanted.getFirst())).phase() == Phase.READY) {
@@ -139,6 +142,9 @@ class RolloutPlanTest {
         }
 
         private InstanceStatus start(String region, int release, InstanceStatus before) {
+            if (defect == Defect.SLOW_FETCH && millis < 540_000) {
+                return new InstanceStatus(region + release, region, Phase.STARTING, 1, millis < 480_000 ? 0 : 1, 0, null, "", release, null);
+            }
             boolean crashes = defect == Defect.CRASHES || (defect == Defect.CRASHES_IN_US && region.equals("us"));
             if (release == 2 && (crashes || defect == Defect.NEVER_STARTS)) {
                 return instance(region, release, Phase.STARTING, before.restarts() + (crashes ? 1 : 0));
@@ -167,9 +173,9 @@ class RolloutPlanTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OUTAGE"})
+    @EnumSource(names = {"NONE", "OUTAGE", "SLOW_FETCH"})
     void a_release_that_is_no_worse_reaches_the_regions_in_order(Defect defect) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < (defect == Defect.SLOW_FETCH ? 8 : SEEDS); seed++) {
             Simulation simulation = new Simulation(defect, seed);
             assertThat(simulation.run())
                     .as("seed %d: %s", seed, simulation.rollout)
