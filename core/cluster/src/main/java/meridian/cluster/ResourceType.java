@@ -23,6 +23,7 @@ public record ResourceType(String word) {
     public static final ResourceType FLINK_CLUSTER = new ResourceType("flink");
     public static final ResourceType MODEL = new ResourceType("models");
     public static final ResourceType PIPELINE = new ResourceType("pipelines");
+    public static final ResourceType PRIVATE_CACHE = new ResourceType("caches");
     public static final ResourceType QUEUE = new ResourceType("queues");
     public static final ResourceType SERVICE = new ResourceType("service");
     public static final ResourceType SPACE = new ResourceType("spaces");

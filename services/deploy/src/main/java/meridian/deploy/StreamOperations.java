@@ -14,6 +14,7 @@ import meridian.api.Endpoints;
 import meridian.api.Request;
 import meridian.base.NodeId;
 import meridian.base.Spelling;
+import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.deploy.state.Run;
 import meridian.deploy.state.Runs;
@@ -33,13 +34,13 @@ record StreamOperations(Parts parts) {
         api.write(StreamApi.EXEC, "Applications/exec", (request, wanted) -> {
             String application = entered(request, wanted.name());
             Refusal.unless(!wanted.command().isEmpty(), INVALID, "The command is missing.");
-            Streams.Process instance = instanceOf(application, wanted.target());
+            Streams.Target instance = instanceOf(application, wanted.target());
             return new Endpoints.Write<>(
                     parts.describeCommand(application, instance.id(), wanted.command()),
                     () -> streams.exec(instance, ProcessSpec.words(wanted.command())));
         });
         api.write(StreamApi.ATTACH, "Applications/attach", (request, wanted) -> {
-            Streams.Process run = runOf(entered(request, wanted.name()), wanted.run());
+            Streams.Target run = runOf(entered(request, wanted.name()), wanted.run());
             return new Endpoints.Write<>(run.application() + ": " + run.id(), () -> streams.attach(run));
         });
         api.write(StreamApi.CONNECT, "Applications/forward", this::connect);
@@ -82,18 +83,27 @@ record StreamOperations(Parts parts) {
                     INVALID,
                     "Expected SERVICE:PORT, databases.NAME or cache.");
             Link link = Link.of(wanted.target(), wanted.target());
+            ResourceId resource = link.leadsToCache()
+                    ? ResourceType.PRIVATE_CACHE.id(application)
+                    : ResourceType.DATABASE.id(link.database());
+            Refusal.unless(
+                    Applications.all(parts.node()).stream()
+                            .anyMatch(each -> each.name().equals(application)
+                                    && each.resources().contains(resource)),
+                    NOT_FOUND,
+                    "The application has no " + wanted.target() + ".");
             return new Endpoints.Write<>(
                     application + ": " + wanted.target(), () -> streams.connect(application, link));
         }
         int port = Objects.requireNonNull(wanted.port());
         Refusal.unless(port > 0 && port <= PORT_MAX, INVALID, "The port is out of range.");
-        Streams.Process instance = instanceOf(application, wanted.target());
+        Streams.Target instance = instanceOf(application, wanted.target());
         return new Endpoints.Write<>(
                 application + ": " + instance.id() + ":" + port, () -> streams.connect(instance, port));
     }
 
     /** Returns the instance with this id, or one of the service with this name. A ready one is preferred. */
-    private Streams.Process instanceOf(String application, String target) {
+    private Streams.Target instanceOf(String application, String target) {
         Set<String> services = new TreeSet<>();
         for (int release : parts.deployment(application).live()) {
             services.addAll(parts.state()
@@ -113,13 +123,13 @@ record StreamOperations(Parts parts) {
         Refusal.unless(
                 isService || !found.isEmpty(), NOT_FOUND, Spelling.unknown("service or instance", target, services));
         Refusal.unless(!found.isEmpty(), REFUSED, target + " has no running instance: use `meridian app run -i`.");
-        return new Streams.Process(
+        return new Streams.Target(
                 application,
                 new NodeId(found.getFirst().node()),
                 found.getFirst().id());
     }
 
-    private Streams.Process runOf(String application, String id) {
+    private Streams.Target runOf(String application, String id) {
         String job = id.replaceFirst("-\\d+$", "");
         Run run = parts.state().runsOf(application).getOrDefault(job, Runs.NONE).runs().stream()
                 .filter(each -> each.id(job).equals(id) && each.hasInput())
@@ -130,6 +140,6 @@ record StreamOperations(Parts parts) {
                 REFUSED,
                 "The run has ended as " + run.state().label() + ": " + run.message() + ".");
         Refusal.unless(run.state() != Run.State.PENDING, UNAVAILABLE, "The run waits for a node.");
-        return new Streams.Process(application, new NodeId(run.node()), id);
+        return new Streams.Target(application, new NodeId(run.node()), id);
     }
 }

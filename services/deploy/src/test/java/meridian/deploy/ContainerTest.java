@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.base.NodeId;
 import meridian.deploy.build.Dockerfile;
+import meridian.run.ProcessRuntime;
+import meridian.run.Streams;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -143,7 +146,7 @@ class ContainerTest {
                   web:
                     build:
                       context: site
-                      args: {VERSION: %s}
+                      args: {VERSION: %s, FOLDER: }
                     files: {/www/note: note}
                     memory: 64MiB
                     route: /
@@ -158,7 +161,8 @@ class ContainerTest {
                     FROM localhost/meridian-test:1
                     COPY large /
                     ARG VERSION
-                    COPY Dockerfile /www/$VERSION
+                    ARG FOLDER=www
+                    COPY Dockerfile /$FOLDER/$VERSION
                     EXPOSE 8080
                     """);
             app.deploy("", service.formatted("one"));
@@ -171,6 +175,21 @@ class ContainerTest {
             assertThat(app.commands.pipe("abc", "app", "run", "shop", "web", "-i", "--", "busybox", "rev"))
                     .contains("cba");
             assertThat(app.deploy("", service.formatted("two"))).doesNotContain("Release 3");
+
+            Streams streams =
+                    app.cluster.node(0).services().use(ProcessRuntime.class).streams();
+            String stream = streams.exec(
+                    new Streams.Target(
+                            "shop",
+                            new NodeId("n1"),
+                            app.instances("web").getFirst().id()),
+                    List.of("busybox", "env", "-i", "/bin/busybox", "sleep", "613"));
+            streams.write("shop", stream, new Streams.Chunk(0, Bytes.utf8("p"), false));
+            Await.until(
+                    "the command runs",
+                    () -> !shell("pgrep -f '^/bin/busybox sleep 613'").isEmpty());
+            streams.close("shop", stream);
+            Await.until("the command has ended with its stream", () -> !hasProcess("busybox sleep 613"));
 
             app.commands.done("app rollback shop");
             assertThat(app.get("/one")).contains("COPY large");

@@ -78,10 +78,14 @@ class StreamsTest {
     }
 
     @Test
-    void a_command_ends_with_its_stream() {
+    void a_command_ends_with_its_stream_although_it_has_not_read_its_input() {
         String stream = streams().exec(instance(), List.of("sleep", "612"));
         streams().write("shop", stream, new Streams.Chunk(0, Bytes.utf8("p"), false));
         Await.until("the command runs", () -> ContainerTest.hasProcess("sleep 612"));
+        Bytes frame = Bytes.utf8("i\177\177" + "a".repeat(0x7f7f));
+        for (int i = 0; i < 8; i++) {
+            streams().write("shop", stream, new Streams.Chunk(1 + (long) i * frame.length(), frame, false));
+        }
 
         streams().close("shop", stream);
 
@@ -131,9 +135,9 @@ class StreamsTest {
         return app.cluster.node(0).services().use(ProcessRuntime.class).streams();
     }
 
-    private Streams.Process instance() {
+    private Streams.Target instance() {
         InstanceStatus found = app.instances("web").getFirst();
-        return new Streams.Process("shop", new NodeId(found.node()), found.id());
+        return new Streams.Target("shop", new NodeId(found.node()), found.id());
     }
 
     @Test
@@ -148,6 +152,7 @@ class StreamsTest {
             command.interrupt();
             command.join();
         }
+        assertThat(app.commands.fails("app forward shop databases.theirs")).contains("has no databases.theirs");
         assertThat(app.commands.fails("app forward shop web:1")).contains("nothing listens on its port 1");
     }
 }

@@ -294,7 +294,7 @@ public record ProcessSpec(
             Map<String, String> secretFiles,
             Map<String, Integer> generatedSecrets,
             List<String> after,
-            List<Link> links) {
+            @Nullable List<Link> links) {
         public static final Needs NONE = new Needs(Map.of(), Map.of(), Map.of(), List.of(), List.of());
         public static final String FILES = "files";
 
@@ -307,6 +307,16 @@ public record ProcessSpec(
                 "sha256:[0-9a-f]{64}/\\d\\d",
                 "a file or a folder, which `meridian apply` uploads and replaces by a hash",
                 "sha256:" + "0".repeat(64) + "/00");
+
+        /** Rows that were stored before there were links lack them. */
+        public Needs {
+            links = Objects.requireNonNullElse(links, List.of());
+        }
+
+        @Override
+        public List<Link> links() {
+            return Objects.requireNonNull(links);
+        }
 
         private static Needs read(Fields fields) {
             Map<String, String> files = fields.namedValues(

@@ -18,16 +18,16 @@ public interface Streams {
     record Chunk(long offset, Bytes bytes, boolean isLast) {}
 
     /** @param id of an instance or a run */
-    record Process(String application, NodeId node, String id) {}
+    record Target(String application, NodeId node, String id) {}
 
     /** Starts a command beside an instance, and returns the id of its stream. That has the frames of {@code docs/runner.md}. */
-    String exec(Process instance, List<String> command);
+    String exec(Target instance, List<String> command);
 
     /** Returns the id of the stream of a run that was started with one. It can be claimed once. */
-    String attach(Process run);
+    String attach(Target run);
 
     /** Returns the id of a new connection to a port in an instance's network. */
-    String connect(Process instance, int port);
+    String connect(Target instance, int port);
 
     /** Returns the id of a new connection to a resource, with the login of the application's user. */
     String connect(String application, Link link);

@@ -64,7 +64,7 @@ public record Dockerfile(List<String> options) {
 
     private static Dockerfile ofGroup(JsonNode build, LocalFiles files) {
         if (!build.propertyStream().allMatch(each -> KEYS.contains(each.getKey()))
-                || build.path("args").isArray()) {
+                || (build.hasNonNull("args") && !build.get("args").isObject())) {
             throw new Failure(
                     "build has the keys context, dockerfile, target, and args with a group of values. Nothing was changed.");
         }
@@ -73,7 +73,12 @@ public record Dockerfile(List<String> options) {
                 ? context.resolve(build.get("dockerfile").asText())
                 : fileIn(context).orElse(context.resolve(NAMES.getFirst()));
         List<String> options = new ArrayList<>(List.of("--file", file.toString()));
-        build.path("args").forEachEntry((name, value) -> options.add("--build-arg=" + name + "=" + value.asText()));
+        build.path("args").forEachEntry((name, value) -> {
+            // An argument without a value has the Dockerfile's default.
+            if (!value.isNull()) {
+                options.add("--build-arg=" + name + "=" + value.asText());
+            }
+        });
         if (build.has("target")) {
             options.add("--target=" + build.get("target").asText());
         }

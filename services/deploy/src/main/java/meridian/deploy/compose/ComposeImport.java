@@ -108,6 +108,9 @@ public final class ComposeImport {
                     .forEach(variables::find);
         }
         compose.path("services").forEachEntry(this::read);
+        if (!compose.path("name").asText(application).equals(application)) {
+            notes.add("The application is called " + application + ". For the name in the Compose file, use --name.");
+        }
         if (compose.has("include")) {
             notes.add(LEFT_OUT + "the files of include.");
         }
@@ -337,9 +340,10 @@ public final class ComposeImport {
             if (key.equals("args") && value.isArray()) {
                 for (String assignment : Container.list(value)) {
                     String[] parts = assignment.split("=", 2);
-                    converted
-                            .withObjectProperty(key)
-                            .put(parts[0], parts.length > 1 ? parts[1] : variables.substitute("$" + parts[0]));
+                    String given = parts.length > 1 ? parts[1] : variables.find(parts[0]);
+                    if (given != null) {
+                        converted.withObjectProperty(key).put(parts[0], given);
+                    }
                 }
             } else if (Dockerfile.KEYS.contains(key)) {
                 converted.set(key, value);

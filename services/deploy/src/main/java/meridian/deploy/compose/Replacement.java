@@ -124,7 +124,12 @@ abstract sealed class Replacement {
                 server.namesUsedBy(other).stream()
                         .map(this::linkAt)
                         .forEach(link -> other.links.put(link.getKey(), link.getValue()));
-                other.env.replaceAll(this::follow);
+                for (Map.Entry<String, String> each : other.env.entrySet()) {
+                    String value = follow(each.getKey(), each.getValue());
+                    if (!value.equals(each.setValue(value))) {
+                        notes.add(each.getKey() + " of " + other.key + " is now the application's user.");
+                    }
+                }
             }
             return Optional.empty();
         }

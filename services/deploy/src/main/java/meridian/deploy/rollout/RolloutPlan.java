@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.driver.Condition;
 import meridian.base.Formats;
@@ -287,7 +288,8 @@ final class RolloutPlan {
                 .max()
                 .orElse(0);
         boolean isFetching = seen.allInstances().anyMatch(each -> each.phase() == Phase.STARTING && !hasStarted(each));
-        return seen.millis - progressMillis > longest + STALL_MARGIN.toMillis() + (isFetching ? FETCH_TIMEOUT.toMillis() : 0);
+        return seen.millis - progressMillis
+                > longest + STALL_MARGIN.toMillis() + (isFetching ? FETCH_TIMEOUT.toMillis() : 0);
     }
 
     private Step nextRegion(Rollout rollout) {

@@ -239,7 +239,7 @@ class ComposeImportTest {
     @Test
     void a_build_is_kept_also_for_a_service_that_uses_its_image() {
         ComposeImport.Result result = ComposeImport.convert(
-                "services: {web: {image: own, build: {context: src, args: [A=b], ssh: x}}, worker: {image: own}}",
+                "services: {web: {image: own, build: {context: src, args: [A=b, UNSET], ssh: x}}, worker: {image: own}}",
                 "wiki",
                 URI.create("http://wiki"),
                 new Files(Map.of()));

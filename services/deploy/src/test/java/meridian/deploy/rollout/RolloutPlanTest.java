@@ -121,7 +121,8 @@ class RolloutPlanTest {
                 assertThat(commands.values()).map(Run::state).containsExactly(Run.State.SUCCEEDED);
                 reached.add(region);
             }
-            wanted.forEach(release -> own.putIfAbsent(release, InstanceStatus.withoutProcess(region + release, region, Phase.PENDING)));
+            wanted.forEach(release ->
+                    own.putIfAbsent(release, InstanceStatus.withoutProcess(region + release, region, Phase.PENDING)));
             own.replaceAll((release, each) ->
                     each.phase() == Phase.READY || random.nextInt(6) > 0 ? each : start(region, release, each));
             if (Objects.requireNonNull(own.get(wanted.getFirst())).phase() == Phase.READY) {
@@ -143,7 +144,17 @@ class RolloutPlanTest {
 
         private InstanceStatus start(String region, int release, InstanceStatus before) {
             if (defect == Defect.SLOW_FETCH && millis < 540_000) {
-                return new InstanceStatus(region + release, region, Phase.STARTING, 1, millis < 480_000 ? 0 : 1, 0, null, "", release, null);
+                return new InstanceStatus(
+                        region + release,
+                        region,
+                        Phase.STARTING,
+                        1,
+                        millis < 480_000 ? 0 : 1,
+                        0,
+                        null,
+                        "",
+                        release,
+                        null);
             }
             boolean crashes = defect == Defect.CRASHES || (defect == Defect.CRASHES_IN_US && region.equals("us"));
             if (release == 2 && (crashes || defect == Defect.NEVER_STARTS)) {

@@ -104,8 +104,12 @@ final class LocalStream {
         }
     }
 
-    /** Waits for the runner. After the key it sends a line, which is empty unless it has failed. */
-    void accept() {
+    /**
+     * Waits for the runner. After the key it sends a line, which is empty unless it has failed.
+     *
+     * @param ofProgram whether closing the stream resets the socket, which makes the runner end the program
+     */
+    void accept(boolean ofProgram) {
         wasUsed.set(true);
         byte[] expected = Bytes.utf8(key).array();
         String problem = "the runner has not connected";
@@ -113,6 +117,7 @@ final class LocalStream {
             for (int i = 0; i < STRANGERS_MAX && socket == null; i++) {
                 Socket client = prepared(server.accept());
                 if (MessageDigest.isEqual(client.getInputStream().readNBytes(expected.length), expected)) {
+                    client.setSoLinger(ofProgram, 0);
                     problem = readLine(client.getInputStream());
                     socket = client;
                 }

@@ -61,17 +61,17 @@ final class LocalStreams implements Streams, AutoCloseable {
     }
 
     @Override
-    public String exec(Process instance, List<String> command) {
+    public String exec(Target instance, List<String> command) {
         return call(opens, instance.node(), new Opening(instance.application(), instance.id(), command, 0));
     }
 
     @Override
-    public String attach(Process run) {
+    public String attach(Target run) {
         return call(opens, run.node(), new Opening(run.application(), run.id(), List.of(), 0));
     }
 
     @Override
-    public String connect(Process instance, int port) {
+    public String connect(Target instance, int port) {
         return call(opens, instance.node(), new Opening(instance.application(), instance.id(), List.of(), port));
     }
 
@@ -162,7 +162,7 @@ final class LocalStreams implements Streams, AutoCloseable {
                 throw new Refusal(UNAVAILABLE, "The run has not started, or has a user already.");
             }
             require(new Transfer(opening.application, id, LocalStream.nothingAt(0)))
-                    .accept();
+                    .accept(true);
             return id;
         }
         Isolation instance = agent.launchOf(opening.application, opening.process)
@@ -172,7 +172,7 @@ final class LocalStreams implements Streams, AutoCloseable {
                         () -> new Refusal(REFUSED, "Its node does not isolate the instance, and so cannot enter it."));
         LocalStream stream = create(opening.application);
         instance.openStream(stream.listen(), opening.command, opening.port);
-        stream.accept();
+        stream.accept(opening.port == 0);
         return stream.id;
     }
 
