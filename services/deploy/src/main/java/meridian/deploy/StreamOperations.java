@@ -65,7 +65,7 @@ record StreamOperations(Parts parts) {
         return application;
     }
 
-    /** Whoever enters an instance can read its token, as deployed code can. */
+    /** A user with a stream can read the instance's token, so it counts as a deployment. */
     private String entered(Request request, String application) {
         if (!Applications.exists(parts.node(), used(request, application))) {
             throw Refusal.notFound("application", application);

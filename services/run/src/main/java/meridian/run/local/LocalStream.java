@@ -41,7 +41,7 @@ final class LocalStream {
     private static final int IDLE_SECONDS = 60;
 
     /** Other programs of the machine may connect to the entrance too. */
-    private static final int STRANGERS_MAX = 100;
+    private static final int ACCEPTS_MAX = 100;
 
     final String application;
     final String id;
@@ -114,7 +114,7 @@ final class LocalStream {
         byte[] expected = Bytes.utf8(key).array();
         String problem = "the runner has not connected";
         try (ServerSocket server = Objects.requireNonNull(entrance)) {
-            for (int i = 0; i < STRANGERS_MAX && socket == null; i++) {
+            for (int i = 0; i < ACCEPTS_MAX && socket == null; i++) {
                 Socket client = prepared(server.accept());
                 if (MessageDigest.isEqual(client.getInputStream().readNBytes(expected.length), expected)) {
                     client.setSoLinger(ofProgram, 0);
