@@ -96,7 +96,6 @@ final class LocalStream {
         try {
             ServerSocket server = new ServerSocket(0, 0, LOOPBACK);
             onClose(server);
-            server.setSoTimeout(WAIT_MILLIS);
             entrance = server;
             return new Entrance(server.getLocalPort(), key);
         } catch (IOException e) {
@@ -111,23 +110,44 @@ final class LocalStream {
      */
     void accept(boolean ofProgram) {
         wasUsed.set(true);
-        byte[] expected = Bytes.utf8(key).array();
-        String problem = "the runner has not connected";
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        String problem;
         try (ServerSocket server = Objects.requireNonNull(entrance)) {
-            for (int i = 0; i < ACCEPTS_MAX && socket == null; i++) {
-                Socket client = prepared(server.accept());
-                if (MessageDigest.isEqual(client.getInputStream().readNBytes(expected.length), expected)) {
-                    client.setSoLinger(ofProgram, 0);
-                    problem = readLine(client.getInputStream());
-                    socket = client;
-                }
-            }
+            Tasks.run(() -> acceptAll(server, ofProgram, outcome));
+            problem = outcome.completeOnTimeout("the runner has not connected", 2 * WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         } catch (IOException e) {
-            problem += ": " + e.getMessage();
+            problem = Tasks.messageOf(e);
         }
         if (!problem.isEmpty()) {
             close();
             throw new Refusal(REFUSED, "Failed to reach the instance: " + problem + ".");
+        }
+    }
+
+    /** Each connection is read by its own thread, so that a silent one does not delay the runner's. */
+    private void acceptAll(ServerSocket server, boolean ofProgram, CompletableFuture<String> outcome) {
+        try {
+            for (int i = 0; i < ACCEPTS_MAX; i++) {
+                Socket client = prepared(server.accept());
+                Tasks.run(() -> admit(client, ofProgram, outcome));
+            }
+        } catch (IOException _) {
+            // The entrance is closed once there is an outcome.
+        }
+    }
+
+    private void admit(Socket client, boolean ofProgram, CompletableFuture<String> outcome) {
+        byte[] expected = Bytes.utf8(key).array();
+        try {
+            if (MessageDigest.isEqual(client.getInputStream().readNBytes(expected.length), expected)) {
+                client.setSoLinger(ofProgram, 0);
+                String problem = readLine(client.getInputStream());
+                socket = client;
+                outcome.complete(problem);
+            }
+        } catch (IOException _) {
+            // The wait for the runner has its own timeout.
         }
     }
 
