@@ -350,9 +350,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     @Override
     public boolean declares(String application, ResourceType type) {
-        return Applications.all(node).stream()
-                .filter(each -> each.name().equals(application))
-                .anyMatch(each -> each.resources().stream().anyMatch(id -> id.is(type)));
+        return Applications.resourcesOf(node, application).stream().anyMatch(id -> id.is(type));
     }
 
     @Override

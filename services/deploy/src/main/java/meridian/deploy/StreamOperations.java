@@ -87,9 +87,7 @@ record StreamOperations(Parts parts) {
                     ? ResourceType.PRIVATE_CACHE.id(application)
                     : ResourceType.DATABASE.id(link.database());
             Refusal.unless(
-                    Applications.all(parts.node()).stream()
-                            .anyMatch(each -> each.name().equals(application)
-                                    && each.resources().contains(resource)),
+                    Applications.resourcesOf(parts.node(), application).contains(resource),
                     NOT_FOUND,
                     "The application has no " + wanted.target() + ".");
             return new Endpoints.Write<>(

@@ -106,6 +106,14 @@ public final class Applications implements AutoCloseable {
                 .applications();
     }
 
+    /** Returns the resources of one application; none if it does not exist. */
+    public static List<ResourceId> resourcesOf(NodeContext node, String application) {
+        return all(node).stream()
+                .filter(each -> each.name().equals(application))
+                .flatMap(each -> each.resources().stream())
+                .toList();
+    }
+
     /** Calls the listener soon, and after each change of {@link #all}. Returns the cancel action. */
     public static Runnable watch(NodeContext node, Runnable listener) {
         return new SystemState(node.group(), NAME).watch(INVENTORY, listener);
