@@ -22,10 +22,15 @@ public record Runs(String schedule, long scheduledMillis, List<Run> runs) {
         return new Runs(text, millis, runs);
     }
 
-    /** Numbers the run, and drops the oldest that have ended. */
+    /** Numbers the run, and drops the oldest that have ended. The last missed one stays, since the status reports it for a day. */
     public Runs add(Run run) {
         List<Run> next = new ArrayList<>(runs);
-        List<Run> ended = runs.stream().filter(each -> !each.state().isActive()).toList();
+        List<Run> ended = new ArrayList<>(runs);
+        ended.removeIf(each -> each.state().isActive());
+        runs.reversed().stream()
+                .filter(each -> each.state() == Run.State.MISSED)
+                .findFirst()
+                .ifPresent(ended::remove);
         next.removeAll(ended.subList(0, Math.max(0, ended.size() - ENDED_KEPT + 1)));
         next.add(run.numbered(runs.isEmpty() ? 1 : runs.getLast().number() + 1));
         return new Runs(schedule, scheduledMillis, next);

@@ -127,4 +127,16 @@ class RunPlanTest implements RunPlan.Nodes {
         }
         assertThat(history()).containsExactly("60 failed n1", "60 failed n1");
     }
+
+    @Test
+    void a_missed_run_stays_in_the_history_of_a_frequent_job() {
+        Run pending = Run.pending(Run.Trigger.SCHEDULE, 1, List.of(), new Run.Limits(0, 0, 0), 0);
+        runs = runs.add(pending.enter(Run.State.MISSED, 0, ""));
+        for (int i = 0; i < 100; i++) {
+            runs = runs.add(pending.enter(Run.State.SUCCEEDED, 0, ""));
+        }
+
+        assertThat(runs.runs()).hasSize(31);
+        assertThat(runs.runs().getFirst().state()).isEqualTo(Run.State.MISSED);
+    }
 }
