@@ -31,6 +31,7 @@ import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
 import meridian.deploy.DeployConfig;
+import meridian.edge.ApplicationHosts;
 import meridian.edge.GatewayComponent;
 import meridian.edge.StoredLimits;
 import meridian.etcd.EtcdConfig;
@@ -569,7 +570,8 @@ class NodeConfigTest {
                                 new GatewayComponent.Config(
                                         Optional.of(FOLDER.resolve("edge.yaml")),
                                         Optional.empty(),
-                                        new Address("0.0.0.0", 80),
+                                        new ApplicationHosts(
+                                                new Address("0.0.0.0", 80), Optional.empty(), Optional.empty()),
                                         new StoredLimits(List.of(), List.of())),
                                 new AutoscaleConfig(
                                         7,

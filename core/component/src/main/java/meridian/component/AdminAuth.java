@@ -89,7 +89,9 @@ public final class AdminAuth {
      * access that the client port would deny.
      */
     private Caller unknown(AdminRequest question) {
-        boolean isHere = !question.from().isEmpty() && new Address(question.from(), 0).isLoopback();
+        boolean isHere = question.header(AdminRequest.VIA_GATEWAY).isEmpty()
+                && !question.from().isEmpty()
+                && new Address(question.from(), 0).isLoopback();
         return isHere || isOpen ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED;
     }
 

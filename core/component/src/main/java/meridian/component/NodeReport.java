@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.command.ApiCall;
 import meridian.command.Remote;
+import meridian.server.PortConfig;
 
 /** Information about this node, for components that report it. */
 public interface NodeReport {
@@ -56,6 +57,9 @@ public interface NodeReport {
 
     /** Returns all addresses on which this node serves clients. Its other ports are private. */
     List<Address> clientAddresses();
+
+    /** Returns the admin port, which has the console. */
+    PortConfig adminPort();
 
     /** Returns whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();

@@ -40,6 +40,12 @@ public interface ServiceRoutes {
      */
     record PublishedPort(int outer, int inner, boolean isUdp) {}
 
+    /** Returns the route with the host that the gateways give to an application whose file names none. */
+    Route qualify(String application, Route route);
+
+    /** Returns a message for the user while the route's host waits for its certificate. */
+    Optional<String> certificateProblem(Route route);
+
     /** @throws IllegalArgumentException if the gateway cannot have these routes */
     void check(List<Route> all);
 

@@ -33,6 +33,7 @@ import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.PortConfig;
 import meridian.server.sandbox.Sandboxes;
 import meridian.store.Store;
 import meridian.store.log.FeatureLevel;
@@ -85,6 +86,11 @@ record StatusPage(
         }
         running.get().forEach(each -> addresses.addAll(each.furtherClientAddresses()));
         return addresses;
+    }
+
+    @Override
+    public PortConfig adminPort() {
+        return config.metrics().plainOnLoopback();
     }
 
     @Override

@@ -8,13 +8,16 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.MessageDigest;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 
 /**
  * An admin HTTP request.
@@ -34,6 +37,13 @@ public record AdminRequest(
         String from,
         boolean secure,
         Optional<String> certified) {
+    /** With this header the node's gateway passes a request on to the admin port. {@link #viaGateway} makes its value. */
+    public static final String VIA_GATEWAY = "meridian-via-gateway";
+
+    /** Only this process knows it, so no other program of the machine can name another client. */
+    private static final String GATEWAY_SECRET =
+            HexFormat.of().formatHex(Machine.randomness().nextBytes(16));
+
     private static final String BEARER = "Bearer ";
     private static final int OVERHEAD_BYTES = 500;
     private static final int HEADER_OVERHEAD_BYTES = 100;
@@ -69,6 +79,22 @@ public record AdminRequest(
                 from,
                 secure,
                 certified);
+    }
+
+    /** Returns it with the address of the client that has sent it to this machine's gateway, if it has come from there. */
+    AdminRequest withOriginalClient() {
+        String[] parts = header(VIA_GATEWAY).orElse("").split(" ", -1);
+        if (parts.length != 3
+                || !MessageDigest.isEqual(
+                        Bytes.utf8(parts[0]).array(), Bytes.utf8(GATEWAY_SECRET).array())) {
+            return this;
+        }
+        return new AdminRequest(method, path, query, body, headers, parts[1], true, Optional.empty());
+    }
+
+    /** @param authority the host and the port that the client has asked for, with HTTPS */
+    public static String viaGateway(String client, String authority) {
+        return GATEWAY_SECRET + " " + client + " " + authority;
     }
 
     /** Estimates the bytes of memory that the request occupies. */

@@ -19,8 +19,10 @@ public final class CrossSite {
     public static boolean isFromAnotherSite(HttpHeaders headers, boolean onLoopback) {
         String host = headers.get(HttpHeaderNames.HOST, "");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
+        // Another site's page cannot add the gateway's header without a preflight request, which lacks it.
+        String own = headers.get(AdminRequest.VIA_GATEWAY, host).replaceFirst(".* ", "");
         boolean isForeignPage =
-                origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host);
+                origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(own);
         return isForeignPage || isWithinAnotherPage(headers) || (onLoopback && !host.isEmpty() && !isThisMachine(host));
     }
 

@@ -69,10 +69,11 @@ public final class HttpServer implements AutoCloseable {
      * @param pages handlers by method and path, such as {@code GET /health}; {@code /services/*} matches all paths below
      */
     public HttpServer(Listener listener, Map<String, AdminHandler> pages) {
-        this(
-                listener,
-                new Limits(PAGE_BODY_BYTES_MAX, PageRouter.TIMEOUT_SECONDS, false, Long.MAX_VALUE),
-                new PageRouter(Map.copyOf(pages)));
+        this(listener, pageLimits(), new PageRouter(Map.copyOf(pages)));
+    }
+
+    private static Limits pageLimits() {
+        return new Limits(PAGE_BODY_BYTES_MAX, PageRouter.TIMEOUT_SECONDS, false, Long.MAX_VALUE);
     }
 
     private HttpServer(Listener listener, Limits limits, Handler handler) {
@@ -102,7 +103,11 @@ public final class HttpServer implements AutoCloseable {
             Address address,
             Optional<ReloadedFiles<SslContext>> tls,
             Map<String, AdminHandler> pages) {
-        return new HttpServer(Listener.bind(Sockets.on(loops), setting, address, tls, PAGE_CONNECTIONS_MAX), pages);
+        Handler router = new PageRouter(Map.copyOf(pages));
+        return new HttpServer(
+                Listener.bind(Sockets.on(loops), setting, address, tls, PAGE_CONNECTIONS_MAX),
+                pageLimits(),
+                (request, authenticated) -> router.handle(request.withOriginalClient(), authenticated));
     }
 
     public Address address() {

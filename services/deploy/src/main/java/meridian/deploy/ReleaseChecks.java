@@ -232,7 +232,11 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         others.remove(application);
         List<ServiceRoutes.Route> all =
                 new ArrayList<>(others.values().stream().flatMap(List::stream).toList());
-        for (ServiceRoutes.Route route : own) {
+        for (ServiceRoutes.Route route : parts.rollouts().qualify(application, own)) {
+            others.forEach((other, _) -> Refusal.unless(
+                    route.host().isEmpty() || !route.host().equals(defaultHostOf(other)),
+                    REFUSED,
+                    route.host() + " is the name of the application " + other));
             all.stream().filter(other -> other.overlaps(route)).findFirst().ifPresent(other -> {
                 throw new Refusal(REFUSED, "the " + route.describe() + " already leads to " + other.service());
             });
@@ -244,5 +248,13 @@ record ReleaseChecks(Parts parts, Request request, String application) {
                 .orElseThrow(() -> new Refusal(
                         REFUSED, "a gateway with edge.config takes no routes from applications: use edge.key"))
                 .check(all);
+    }
+
+    /** Returns an empty text if the gateways have no domain. */
+    private String defaultHostOf(String other) {
+        return parts.rollouts()
+                .qualify(other, List.of(new ServiceRoutes.Route("", "", "", null)))
+                .getFirst()
+                .host();
     }
 }

@@ -75,7 +75,12 @@ public final class StatusReader {
                                     "The file changes nothing, but " + service + " keeps failing: "
                                             + pool.condition().reason())));
         }
-        return Stream.concat(Stream.of(text), urls(programs.routes()).stream())
+        List<ServiceRoutes.Route> routes = parts.rollouts().qualify(application, programs.routes());
+        Stream<String> waiting = parts.node().services().find(ServiceRoutes.class).stream()
+                .flatMap(gateway -> routes.stream().flatMap(route -> gateway.certificateProblem(route).stream()))
+                .distinct();
+        return Stream.of(Stream.of(text), waiting, urls(routes).stream())
+                .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"))
                 .strip();
     }

@@ -44,6 +44,10 @@ final class AppCluster implements AutoCloseable {
     }
 
     AppCluster(ClusterBuilder nodes, String process, String settings) {
+        this(nodes, process, settings, "{default-listener: '127.0.0.1:0'}");
+    }
+
+    AppCluster(ClusterBuilder nodes, String process, String settings, String edge) {
         this.cluster = nodes.with(ClusterCommands.REQUIRED)
                 .with(
                         new FilesComponent(),
@@ -54,10 +58,10 @@ final class AppCluster implements AutoCloseable {
                         new BackupComponent())
                 .settings("""
                         cluster: {dead-after: 3s}
-                        edge: {default-listener: "127.0.0.1:0"}
+                        edge: %s
                         autoscale: {process: {enabled: true, first-port: 11000, last-port: 11999, memory-max: 1GiB, %s}}
                         %s
-                        """.formatted(process, settings))
+                        """.formatted(edge, process, settings))
                 .start();
         this.commands = new ClusterCommands(cluster);
     }

@@ -26,9 +26,11 @@ import meridian.server.config.YamlText;
 final class ApplicationRoutes {
     private final NodeContext node;
     private final StoredLimits limits;
+    private final ApplicationHosts hosts;
     private final SystemState state;
 
-    ApplicationRoutes(NodeContext node, StoredLimits limits) {
+    ApplicationRoutes(NodeContext node, StoredLimits limits, ApplicationHosts hosts) {
+        this.hosts = hosts;
         this.limits = limits;
         this.node = node;
         // Apart from the gateway's own state, so that following it does not load the purges.
@@ -37,7 +39,11 @@ final class ApplicationRoutes {
 
     /** @throws InvalidConfigException as {@link GatewayFragment#merge} */
     GatewayConfig merge(String base, Map<String, Tree> fragments) {
-        return GatewayFragment.merge(YamlText.parseUntrusted(base), fragments, limits, node);
+        return GatewayFragment.merge(YamlText.parseUntrusted(base), fragments, limits, hosts, node);
+    }
+
+    ApplicationHosts hosts() {
+        return hosts;
     }
 
     /** Parses stored fragments, and returns them in the order of their keys. */

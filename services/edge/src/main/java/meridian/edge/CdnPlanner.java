@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import meridian.access.AuditTrail;
 import meridian.base.Formats;
 import meridian.component.ObjectSource;
-import meridian.edge.acme.AcmeCertificate;
+import meridian.edge.acme.AcmeCertificates;
 import meridian.edge.acme.AcmeConfig;
 import meridian.edge.acme.AcmeStore;
 import meridian.edge.cache.CacheConfig;
@@ -29,7 +29,7 @@ import meridian.edge.purge.Purger;
 import meridian.edge.route.BucketTree;
 import meridian.edge.route.RouteConfig;
 
-/** Keeps the cache and the ACME certificate across configurations, and replaces them when their settings change. */
+/** Keeps the cache and the ACME certificates across configurations, and replaces them when their settings change. */
 final class CdnPlanner implements AutoCloseable {
     /** The share of the heap that the cache may have, in percent. */
     private static final int HEAP_PERCENT_MAX = 50;
@@ -37,14 +37,15 @@ final class CdnPlanner implements AutoCloseable {
     private final GatewayContext context;
     private final Optional<GatewayNode> node;
     private final Purger purger;
+    private final AcmeCertificates acme;
     private final Map<String, Runnable> bucketWatches = new HashMap<>();
     private volatile Optional<HttpCache> cache = Optional.empty();
-    private volatile Optional<AcmeCertificate> acme = Optional.empty();
     private Path folder = Path.of("");
 
     CdnPlanner(GatewayContext context) {
         this.context = context;
         this.node = context.node();
+        this.acme = new AcmeCertificates(context.environment());
         this.purger = node.<Purger>map(GatewayNode::purges).orElseGet(() -> Purger.local(this::cache));
     }
 
@@ -70,11 +71,7 @@ final class CdnPlanner implements AutoCloseable {
                 .distinct()
                 .toList()));
         cached.stream().flatMap(route -> route.bucket().stream()).forEach(this::watch);
-        if (!config.acme().equals(acme.map(AcmeCertificate::config))) {
-            acme.ifPresent(AcmeCertificate::close);
-            acme = Optional.empty();
-            acme = config.acme().map(this::openAcme);
-        }
+        configureAcme(config.acme());
     }
 
     private void replaceCache(Optional<CacheConfig> wanted) {
@@ -136,12 +133,12 @@ final class CdnPlanner implements AutoCloseable {
                         })));
     }
 
-    private AcmeCertificate openAcme(AcmeConfig config) {
+    private void configureAcme(Optional<AcmeConfig> config) {
         Path own = folder.resolve("acme");
         AcmeStore store = node.<AcmeStore>map(
                         it -> new AcmeStore.InCluster(it.context().state()))
                 .orElseGet(() -> new AcmeStore.InFolder(context.environment().disk(), own));
-        return new AcmeCertificate(config, store, own, context.environment());
+        acme.configure(config, store, own);
     }
 
     /** @throws IllegalArgumentException if the configuration needs a node, and there is none */
@@ -157,7 +154,9 @@ final class CdnPlanner implements AutoCloseable {
             AuditTrail audit = context.node().map(it -> it.context().audit()).orElse(AuditTrail.NONE);
             handlers.add(new PurgeHandler(config.cache(), context.users(), purger, audit));
         }
-        acme.ifPresent(handlers::add);
+        if (config.acme().isPresent()) {
+            handlers.add(acme);
+        }
         return List.copyOf(handlers);
     }
 
@@ -175,7 +174,7 @@ final class CdnPlanner implements AutoCloseable {
         return cache;
     }
 
-    Optional<AcmeCertificate> acme() {
+    AcmeCertificates acme() {
         return acme;
     }
 
@@ -186,7 +185,6 @@ final class CdnPlanner implements AutoCloseable {
     @Override
     public void close() {
         replaceCache(Optional.empty());
-        acme.ifPresent(AcmeCertificate::close);
-        acme = Optional.empty();
+        acme.close();
     }
 }

@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Environment;
+import meridian.component.Problem;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.proxy.ConfigSnapshot;
 import meridian.edge.proxy.Proxy;
 import meridian.edge.proxy.Tiers;
 import meridian.edge.service.Service;
+import meridian.edge.socket.KeyFiles;
 import meridian.edge.socket.Loops;
 import meridian.edge.socket.QuicListener;
 import meridian.edge.socket.TcpRelay;
@@ -82,7 +84,7 @@ public final class Gateway implements AutoCloseable {
     private synchronized void open() {
         openAdmin(config);
         openEntrances(config);
-        planner.cdn().acme().ifPresent(AcmeCertificate::start);
+        planner.cdn().acme().start();
         context.node().ifPresent(node -> node.attach(this, proxy));
     }
 
@@ -108,7 +110,7 @@ public final class Gateway implements AutoCloseable {
         openEntrances(wanted);
         snapshot = next;
         planner.serves(wanted);
-        planner.cdn().acme().ifPresent(AcmeCertificate::start);
+        planner.cdn().acme().start();
     }
 
     synchronized void regionsChanged() {
@@ -122,12 +124,11 @@ public final class Gateway implements AutoCloseable {
         freeCapacity(wanted.listeners());
         Map<String, GatewayListener> next = new LinkedHashMap<>();
         List<GatewayListener> added = new ArrayList<>();
+        List<KeyFiles> ordered =
+                planner.cdn().acme().all().stream().map(AcmeCertificate::files).toList();
         try {
             wanted.listeners().forEach((name, configured) -> {
-                GatewayListenerConfig each = planner.cdn()
-                        .acme()
-                        .map(acme -> configured.withOrdered(acme.files()))
-                        .orElse(configured);
+                GatewayListenerConfig each = configured.withOrdered(ordered);
                 GatewayListener known = entrances.get(name);
                 if (known == null || !known.canBecome(each)) {
                     known = open(name, each);
@@ -251,6 +252,12 @@ public final class Gateway implements AutoCloseable {
     /** Returns the cluster's regions, nearest first. A standalone gateway has none. */
     List<Tiers.Region> regions() {
         return context.node().map(node -> node.tiers().regions()).orElse(List.of());
+    }
+
+    List<Problem> certificateProblems() {
+        return context.node()
+                .map(node -> node.hosts().problems(cdn().acme().all()))
+                .orElse(List.of());
     }
 
     CdnPlanner cdn() {

@@ -33,7 +33,6 @@ import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
 import meridian.component.ServiceRoutes;
 import meridian.component.SingleSignOn;
-import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.command.EdgeCommands;
 import meridian.edge.guard.ClusterUsers;
@@ -53,9 +52,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
      *
      * @param file a file
      * @param key a key of the store
-     * @param defaultListener for the routes of applications' services
      */
-    public record Config(Optional<Path> file, Optional<String> key, Address defaultListener, StoredLimits limits) {
+    public record Config(Optional<Path> file, Optional<String> key, ApplicationHosts hosts, StoredLimits limits) {
         public Config {
             if (file.isPresent() && key.isPresent()) {
                 throw new IllegalArgumentException("edge.config and edge.key are both set: keep one of them");
@@ -87,11 +85,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                         Kinds.TEXT.orNothing(),
                         "",
                         "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."),
-                section.value(
-                        "default-listener",
-                        Kinds.ADDRESS,
-                        "127.0.0.1:8080",
-                        "Where the gateway serves the routes of applications' services, unless `edge.key` has listeners. It must be the same on all nodes."),
+                ApplicationHosts.read(section),
                 StoredLimits.read(section));
     }
 
@@ -119,7 +113,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 Optional.of(new NodeUsers(
                         access, node.services().find(SingleSignOn.class).map(SingleSignOn::gateway))),
                 Optional.of(host));
-        ApplicationRoutes routes = new ApplicationRoutes(node, config.limits);
+        ApplicationRoutes routes = new ApplicationRoutes(node, config.limits, config.hosts);
         try {
             if (config.file.isPresent()) {
                 routes.register(() -> {
@@ -131,7 +125,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
             }
             StoredGateway stored = new StoredGateway(node, config.key, routes, context);
             routes.register(stored::base);
-            node.services().offer(ServiceRoutes.class, new RoutesOfServices(routes, stored, config.defaultListener));
+            node.services().offer(ServiceRoutes.class, new RoutesOfServices(routes, stored, host));
             return new Running(host, stored::status, pages(node, host, cache), stored::close);
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Refusal(REFUSED, "edge.config: " + e.getMessage(), e);
@@ -203,16 +197,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         if (diskError.isPresent()) {
             status = status.with(Problem.warning("The gateway cannot write to its disk cache", diskError.get()));
         }
-        Optional<AcmeCertificate.Status> acme = gateway.cdn().acme().map(AcmeCertificate::status);
-        if (acme.filter(it -> it.expires().isEmpty() || !it.error().isEmpty()).isPresent()) {
-            status = status.with(Problem.warning(
-                    acme.get()
-                            .expires()
-                            .map(time -> "The gateway cannot renew its certificate, which expires at " + time)
-                            .orElse("The gateway has no certificate yet"),
-                    acme.get().error().isEmpty()
-                            ? "It is being ordered."
-                            : "The last attempt failed; node.log of the node that made it has the error."));
+        for (Problem problem : gateway.certificateProblems()) {
+            status = status.with(problem);
         }
         return status;
     }

@@ -70,7 +70,7 @@ public record GatewayConfig(
         }
     }
 
-    GatewayConfig with(GatewayFragment routing) {
+    GatewayConfig with(GatewayFragment routing, Optional<AcmeConfig> certificates) {
         return new GatewayConfig(
                 routing.listeners(),
                 routing.services(),
@@ -86,7 +86,7 @@ public record GatewayConfig(
                 loops,
                 cache,
                 tiers,
-                acme,
+                certificates,
                 data,
                 folder);
     }

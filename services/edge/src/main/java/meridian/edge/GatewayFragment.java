@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.component.NodeContext;
+import meridian.edge.acme.AcmeConfig;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
@@ -30,7 +32,8 @@ record GatewayFragment(
      * @param fragments by application, or {@link RoutesOfServices#KEY}. Their routes come first, in this order
      * @throws InvalidConfigException if one is invalid or exceeds the limits, or two define the same name
      */
-    static GatewayConfig merge(Tree base, Map<String, Tree> fragments, StoredLimits limits, NodeContext node) {
+    static GatewayConfig merge(
+            Tree base, Map<String, Tree> fragments, StoredLimits limits, ApplicationHosts hosts, NodeContext node) {
         Disk disk = node.environment().disk();
         GatewayConfig own = limits.read(base, disk, GatewayConfig::read);
         GatewayFragment ofKey = new GatewayFragment(own.listeners(), own.services(), own.routes());
@@ -40,8 +43,20 @@ record GatewayFragment(
             all = all.plus(each.getKey().equals(RoutesOfServices.KEY) ? next.withoutReplaced(ofKey, all) : next);
         }
         limits.requireBuckets(own.routes(), all.routes());
+        Optional<AcmeConfig> acme = own.acme();
+        if (own.listeners().isEmpty()) {
+            acme = hosts.certificates(fragments.getOrDefault(RoutesOfServices.KEY, Tree.EMPTY));
+            if (acme.isPresent()) {
+                GatewayFragment https =
+                        hosts.fragment(acme.get().domains(), node.report().adminPort());
+                all = https.withoutReplaced(ofKey, all).plus(all);
+                if (!all.listeners.containsKey(ApplicationHosts.HTTPS_LISTENER)) {
+                    throw InvalidConfigException.at(0, "", "a listener has the port of edge.https");
+                }
+            }
+        }
         GatewayConfig merged = own.with(
-                all.withPortOffset(node.settings().portOffset(node.store())).plus(ofKey));
+                all.withPortOffset(node.settings().portOffset(node.store())).plus(ofKey), acme);
         StoredLimits.requireMemory(merged, Runtime.getRuntime().maxMemory());
         return merged;
     }

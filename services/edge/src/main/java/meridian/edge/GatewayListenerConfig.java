@@ -1,5 +1,6 @@
 package meridian.edge;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.edge.socket.KeyFiles;
 import meridian.edge.socket.ListenerConfig;
@@ -67,8 +68,8 @@ public record GatewayListenerConfig(
         return new GatewayListenerConfig(protocol, listener.withHost(host), service, tcp, udp, http3);
     }
 
-    /** @param files of the certificate that the gateway orders */
-    GatewayListenerConfig withOrdered(KeyFiles files) {
+    /** @param files of the certificates that the gateway orders */
+    GatewayListenerConfig withOrdered(List<KeyFiles> files) {
         return new GatewayListenerConfig(protocol, listener.withOrdered(files), service, tcp, udp, http3);
     }
 }

@@ -9,14 +9,16 @@ import meridian.cluster.JsonRow;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.cluster.SystemState;
+import meridian.component.MemberAddresses;
 import meridian.component.NodeContext;
+import meridian.edge.acme.AcmeCertificate;
+import meridian.edge.acme.AcmeCertificates;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.cache.Purge;
 import meridian.edge.proxy.Proxy;
 import meridian.edge.proxy.RouteResidency;
 import meridian.edge.proxy.Tiers;
 import meridian.edge.purge.PurgeLog;
-import org.jspecify.annotations.Nullable;
 
 /** What a gateway gets from the node that it runs in. It outlives the gateways, which come and go with their configuration. */
 public final class GatewayNode {
@@ -31,8 +33,9 @@ public final class GatewayNode {
     private final JsonRow<Long> erased;
 
     private final ScaledServices scaled = new ScaledServices();
+    private final HostChecks hosts;
     private volatile Optional<Gateway> gateway = Optional.empty();
-    private @Nullable Job refresh;
+    private List<Job> jobs = List.of();
 
     GatewayNode(NodeContext node) {
         this.node = node;
@@ -40,17 +43,40 @@ public final class GatewayNode {
         this.purges = new PurgeLog(node);
         this.residency = new RouteResidency(node.residencies());
         this.erased = new JsonRow<>(erasures(), node.locality().id(), Long.class);
+        this.hosts = new HostChecks(MemberAddresses::resolve, new MemberAddresses(node)::all);
+    }
+
+    private void checkHosts(AcmeCertificates certificates) {
+        List<String> names = certificates.all().stream()
+                .flatMap(each -> each.config().domains().stream())
+                .toList();
+        hosts.check(names).forEach(host -> certificates.of(host).ifPresent(AcmeCertificate::retry));
+    }
+
+    HostChecks hosts() {
+        return hosts;
+    }
+
+    Optional<AcmeCertificate> certificateOf(String host) {
+        return gateway.flatMap(running -> running.cdn().acme().of(host));
     }
 
     /** The gateway serves from now on. */
     void attach(Gateway started, Proxy proxy) {
         gateway = Optional.of(started);
         tiers.serveWith(Optional.of(proxy));
-        refresh = node.jobs().every("regions", REFRESH_INTERVAL, () -> {
+        Job refresh = node.jobs().every("regions", REFRESH_INTERVAL, () -> {
             tiers.refresh();
             started.regionsChanged();
             started.cdn().cache().ifPresent(this::eraseIfRestricted);
         });
+        jobs = List.of(
+                refresh,
+                node.jobs()
+                        .every(
+                                "check-hosts",
+                                HostChecks.INTERVAL,
+                                () -> checkHosts(started.cdn().acme())));
     }
 
     /** The cache does not know the routes of its responses, so all of them go. */
@@ -85,9 +111,7 @@ public final class GatewayNode {
     }
 
     void detach() {
-        if (refresh != null) {
-            refresh.close();
-        }
+        jobs.forEach(Job::close);
         tiers.serveWith(Optional.empty());
         scaled.serve(Map.of());
         gateway = Optional.empty();

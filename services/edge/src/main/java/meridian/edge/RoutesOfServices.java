@@ -1,5 +1,7 @@
 package meridian.edge;
 
+import static meridian.server.Refusal.Code.REFUSED;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -11,14 +13,13 @@ import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.component.ServiceRoutes;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.server.config.Tree;
 
-/**
- * Turns the routes of applications' services into one {@link GatewayFragment}.
- *
- * @param listen the address of its listener
- */
-record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address listen) implements ServiceRoutes {
+/** Turns the routes of applications' services into one {@link GatewayFragment}. */
+record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, GatewayNode node) implements ServiceRoutes {
+    static final String LISTENER = "services";
+
     /** It sorts after the names of applications, whose own routes therefore take precedence. */
     static final String KEY = "~services";
 
@@ -52,13 +53,14 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String host, String path) {}
 
     private JsonNode stored(List<ServiceRoutes.Route> all) {
+        Address listen = routes.hosts().listen();
         Map<String, Upstream> services = new TreeMap<>();
         List<Rule> rules = new ArrayList<>();
         Map<String, Listener> listeners = new TreeMap<>();
         for (ServiceRoutes.Route route : all.stream().sorted(ORDER).toList()) {
             ServiceRoutes.PublishedPort port = route.port();
             if (port == null) {
-                listeners.put("services", new Listener(listen.toString(), "http", ""));
+                listeners.put(LISTENER, new Listener(listen.toString(), "http", ""));
                 services.put(route.service(), new Upstream(new Discover("registry", route.service())));
                 rules.add(new Rule(new Match(route.host(), route.path() + "/*"), route.service()));
             } else {
@@ -82,7 +84,18 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
     }
 
     @Override
+    public ServiceRoutes.Route qualify(String application, ServiceRoutes.Route route) {
+        return routes.hosts().qualify(application, route);
+    }
+
+    @Override
     public void check(List<ServiceRoutes.Route> all) {
+        routes.hosts()
+                .consoleHost()
+                .ifPresent(console -> Refusal.unless(
+                        all.stream().noneMatch(route -> route.host().equals(console)),
+                        REFUSED,
+                        console + " is the name of the console"));
         routes.check(gateway.base(), KEY, all.isEmpty() ? Tree.EMPTY : Tree.ofUntrusted(stored(all)));
     }
 
@@ -100,6 +113,14 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
     }
 
     @Override
+    public Optional<String> certificateProblem(ServiceRoutes.Route route) {
+        return node.certificateOf(route.host())
+                .filter(certificate -> certificate.status().expires().isEmpty())
+                .map(certificate -> route.host() + " has no certificate yet. "
+                        + node.hosts().explain(certificate));
+    }
+
+    @Override
     public Optional<String> url(ServiceRoutes.Route route) {
         ServiceRoutes.PublishedPort port = route.port();
         if (port != null) {
@@ -108,7 +129,9 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Address
                     .findFirst()
                     .map(each -> protocolOf(port) + "://" + each.listener().address());
         }
+        boolean isCertified = node.certificateOf(route.host()).isPresent();
         return gateway.listeners().stream()
+                .filter(each -> isCertified || !each.listener().usesAcme())
                 .filter(each -> each.protocol() == GatewayListenerConfig.Protocol.HTTP)
                 .map(GatewayListenerConfig::listener)
                 .max(Comparator.comparing(each -> each.tls().isPresent()))

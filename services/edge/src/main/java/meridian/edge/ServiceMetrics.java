@@ -3,10 +3,12 @@ package meridian.edge;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import meridian.edge.acme.AcmeCertificates;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceStatus;
@@ -41,14 +43,9 @@ final class ServiceMetrics implements AutoCloseable {
                                         "memory", (double) now.memoryEntries(), "disk", (double) now.diskEntries()))),
                 metrics.gauges(
                         "meridian_edge_certificate_expiry_timestamp_seconds",
-                        "When the certificate expires; 0 until there is one",
+                        "When the first certificate expires; 0 while one is missing",
                         "source",
-                        () -> cdn.acme()
-                                .map(acme -> Map.of("acme", (double) acme.status()
-                                        .expires()
-                                        .map(Instant::getEpochSecond)
-                                        .orElse(0L)))
-                                .orElse(Map.of())),
+                        () -> firstExpiry(cdn.acme())),
                 metrics.gauges(
                         "meridian_edge_service_endpoints",
                         "Endpoints of the service",
@@ -85,5 +82,12 @@ final class ServiceMetrics implements AutoCloseable {
 
     private static Map<String, Double> of(CdnPlanner cdn, Function<HttpCache.Usage, Map<String, Double>> numbers) {
         return cdn.cache().map(HttpCache::usage).map(numbers).orElse(Map.of());
+    }
+
+    private static Map<String, Double> firstExpiry(AcmeCertificates acme) {
+        OptionalLong first = acme.all().stream()
+                .mapToLong(each -> each.status().expires().orElse(Instant.EPOCH).getEpochSecond())
+                .min();
+        return first.isEmpty() ? Map.of() : Map.of("acme", (double) first.getAsLong());
     }
 }

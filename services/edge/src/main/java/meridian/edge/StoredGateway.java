@@ -63,6 +63,10 @@ final class StoredGateway implements AutoCloseable {
         node.quarantine().onRelease(this::applyAgain);
     }
 
+    private boolean servesConsole() {
+        return routes.hosts().consoleHost().isPresent();
+    }
+
     private synchronized void applyAgain() {
         apply(++changes);
     }
@@ -79,7 +83,7 @@ final class StoredGateway implements AutoCloseable {
     }
 
     private synchronized void fragmentsChanged(Map<String, String> next) {
-        if (!next.equals(fragments)) {
+        if (!next.equals(fragments) || (changes == 0 && servesConsole())) {
             fragments = next;
             bindError = "";
             apply(++changes);
@@ -107,7 +111,7 @@ final class StoredGateway implements AutoCloseable {
     }
 
     private void serve(Map<String, String> allowed) {
-        if (base.isEmpty() && allowed.isEmpty()) {
+        if (base.isEmpty() && allowed.isEmpty() && !servesConsole()) {
             LOG.info("The store has no gateway configuration, so this node runs no gateway");
             closeGateway();
             return;
@@ -151,7 +155,7 @@ final class StoredGateway implements AutoCloseable {
 
     /** Without the error itself, which may quote a secret: every user sees the status. */
     synchronized ComponentStatus status() {
-        if (keys.isEmpty() && fragments.isEmpty()) {
+        if (keys.isEmpty() && fragments.isEmpty() && !servesConsole()) {
             return new ComponentStatus(ComponentStatus.State.DISABLED, "");
         }
         String error = "The configuration in " + (fragments.isEmpty() ? "" : "an application or ")
@@ -159,7 +163,8 @@ final class StoredGateway implements AutoCloseable {
         if (gateway == null) {
             return invalid
                     ? new ComponentStatus(ComponentStatus.State.FAILED, bindError.isEmpty() ? error : bindError)
-                    : new ComponentStatus(ComponentStatus.State.IDLE, "the key of edge.key does not exist");
+                    : new ComponentStatus(
+                            ComponentStatus.State.IDLE, keys.isEmpty() ? "" : "the key of edge.key does not exist");
         }
         ComponentStatus running = GatewayComponent.describe(gateway);
         return invalid ? running.with(Problem.warning("The gateway runs an old configuration", error + ".")) : running;

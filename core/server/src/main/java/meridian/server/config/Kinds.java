@@ -21,6 +21,9 @@ public final class Kinds {
     public static final Kind<String> SERVICE =
             new Kind<>("the name of a service", "api", "string", List.of(), NAME.parser(), "services", NAME.limits());
 
+    public static final Kind<String> DOMAIN =
+            matching("[a-z0-9-]+(\\.[a-z0-9-]++)*+", "a domain in lower case, such as apps.example.org", "example.org");
+
     public static final Kind<Path> FILE =
             Kind.of("a path; a relative one starts at this file's folder", "file", Path::of);
     public static final Kind<Address> ADDRESS =

@@ -73,9 +73,22 @@ public final class Rollouts {
                     ? deployment.newest()
                     : deployment.current();
             routes.put(
-                    application, state.release(application, release).programs().routes());
+                    application,
+                    qualify(
+                            application,
+                            state.release(application, release).programs().routes()));
         });
         return routes;
+    }
+
+    /** Returns an application's routes with the hosts under which the gateways serve them. */
+    public List<ServiceRoutes.Route> qualify(String application, List<ServiceRoutes.Route> routes) {
+        Optional<ServiceRoutes> gateway = node.services().find(ServiceRoutes.class);
+        return gateway.isEmpty()
+                ? routes
+                : routes.stream()
+                        .map(route -> gateway.get().qualify(application, route))
+                        .toList();
     }
 
     public void storeRoutes() {

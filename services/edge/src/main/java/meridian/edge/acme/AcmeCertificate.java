@@ -22,13 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.base.Environment;
-import meridian.edge.proxy.BuiltInHandler;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.socket.KeyFiles;
 import meridian.server.CertifiedKey;
 import meridian.server.Tasks;
-import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.toolbox.JoseUtils;
 import org.slf4j.Logger;
@@ -40,9 +38,9 @@ import org.slf4j.event.Level;
  * store. When the certificate there is missing or has a third of its lifetime left, the one that gets the lease orders
  * a new one.
  */
-public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
+public final class AcmeCertificate implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcmeCertificate.class);
-    private static final String CHALLENGES = "/.well-known/acme-challenge/";
+    static final String CHALLENGES = "/.well-known/acme-challenge/";
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{16,128}");
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /** Longer than an order takes. If it expires earlier, two are placed, which is harmless. */
@@ -62,6 +60,7 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
     private volatile Optional<KeyPair> account = Optional.empty();
     private volatile Optional<X509Certificate> current = Optional.empty();
     private volatile String error = "";
+    private volatile boolean skipsBackoff;
     private String installed = "";
 
     /**
@@ -88,7 +87,7 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
     public record Status(Optional<Instant> expires, String error) {}
 
     /** @throws IllegalArgumentException if the folder cannot be written */
-    public AcmeCertificate(AcmeConfig config, AcmeStore store, Path folder, Environment ports) {
+    AcmeCertificate(AcmeConfig config, AcmeStore store, Path folder, Environment ports) {
         this.config = config;
         this.store = store;
         this.ports = ports;
@@ -116,7 +115,7 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
     }
 
     /** To be called once the listeners answer challenges. Further calls have no effect. */
-    public synchronized void start() {
+    synchronized void start() {
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
         }
@@ -130,16 +129,17 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
         return files;
     }
 
+    /** Ends the backoff after a failed order, because its cause may be gone. */
+    public void retry() {
+        skipsBackoff = true;
+    }
+
     public Status status() {
         return new Status(current.map(certificate -> certificate.getNotAfter().toInstant()), error);
     }
 
     /** The response to a challenge depends only on its token and the account (RFC 8555, 8.3). */
-    @Override
-    public @Nullable CompletionStage<Reply> handle(Request request) {
-        if (!request.path().startsWith(CHALLENGES) || !config.domains().contains(request.host())) {
-            return null;
-        }
+    CompletionStage<Reply> answer(Request request) {
         String token = request.path().substring(CHALLENGES.length());
         return CompletableFuture.completedFuture(account.filter(
                         _ -> TOKEN.matcher(token).matches())
@@ -183,13 +183,15 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
         Lease seen = Lease.parse(store.get(leaseName()));
         error = seen.error;
         long now = ports.clock().unixMillis();
-        if (seen.until > now) {
+        boolean endsBackoff = skipsBackoff && seen.holder == 0 && seen.failures > 0;
+        skipsBackoff = false;
+        if (seen.until > now && !endsBackoff) {
             return;
         }
         long holder = ports.randomness().nextLong();
         Lease lease = Lease.parse(Optional.of(store.update(leaseName(), known -> {
             Lease before = Lease.parse(known);
-            return (before.until > now
+            return (before.until > now && !(endsBackoff && before.equals(seen))
                             ? before
                             : new Lease(now + LEASE.toMillis(), holder, before.failures, before.error))
                     .text();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -15,10 +16,24 @@ import meridian.server.config.Kinds;
  * The certificate to order.
  *
  * @param domains its names, sorted
+ * @param separate whether each domain gets a certificate of its own, so that one whose DNS record is wrong does not hold up the others
  * @param trust CA certificates for the directory's own certificate, instead of the system's
  */
 public record AcmeConfig(
-        List<String> domains, boolean acceptTerms, Optional<String> email, URI directory, Optional<Path> trust) {
+        List<String> domains,
+        boolean separate,
+        boolean acceptTerms,
+        Optional<String> email,
+        URI directory,
+        Optional<Path> trust) {
+    private static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
+
+    /** No public authority issues a certificate for a name without a dot, or with one of these endings. */
+    private static final Pattern PRIVATE_NAME =
+            Pattern.compile("[^.]*|.*\\.(test|example|invalid|localhost|local|internal|lan|home\\.arpa)");
+
+    private static final Pattern NAME = Pattern.compile("([a-z0-9-]++\\.)*+[a-z][a-z0-9-]*+");
+
     private static final Kind<String> DOMAIN =
             Kind.of("a domain such as www.example.org; no wildcards", "example.org", text -> {
                 String domain = text.toLowerCase(Locale.ROOT);
@@ -40,22 +55,50 @@ public record AcmeConfig(
     }
 
     public static AcmeConfig read(Fields fields) {
-        return new AcmeConfig(
+        return read(
+                fields,
                 fields.values(
                         "domains", DOMAIN, "The names of the certificate. Port 80 of each must lead to a gateway."),
                 fields.required(
-                        "accept-terms", Kinds.YES_OR_NO, "Accepts the certificate authority's terms of service."),
+                        "accept-terms", Kinds.YES_OR_NO, "Accepts the certificate authority's terms of service."));
+    }
+
+    /** Reads the keys that choose the authority. The result has no domains yet. */
+    public static AcmeConfig readAuthority(Fields fields) {
+        return read(fields, List.of(), true);
+    }
+
+    private static AcmeConfig read(Fields fields, List<String> domains, boolean acceptTerms) {
+        return new AcmeConfig(
+                domains,
+                false,
+                acceptTerms,
                 fields.optional("email", Kinds.TEXT, "The account's contact address."),
-                fields.value(
-                        "directory",
-                        URL,
-                        "https://acme-v02.api.letsencrypt.org/directory",
-                        "The ACME directory; by default that of Let's Encrypt."),
+                fields.value("directory", URL, LETS_ENCRYPT, "The ACME directory; by default that of Let's Encrypt."),
                 fields.optional(
                                 "trust",
                                 Kinds.FILE,
                                 "CA certificates (PEM) for a directory with a private certificate.")
                         .map(fields.folder()::resolve));
+    }
+
+    /** Returns whether the authority could issue a certificate for a route's host. */
+    public boolean canCertify(String host) {
+        boolean isPublic = directory.toString().equals(LETS_ENCRYPT);
+        return NAME.matcher(host).matches()
+                && !(isPublic && PRIVATE_NAME.matcher(host).matches());
+    }
+
+    /** Returns the same authority, for one certificate for each of these domains. */
+    public AcmeConfig forEach(List<String> hosts) {
+        return new AcmeConfig(hosts, true, acceptTerms, email, directory, trust);
+    }
+
+    /** Returns one configuration for each certificate. */
+    List<AcmeConfig> certificates() {
+        return separate
+                ? domains.stream().map(domain -> forEach(List.of(domain))).toList()
+                : List.of(this);
     }
 
     /** @throws IllegalArgumentException if nothing could be ordered */

@@ -1,5 +1,6 @@
 package meridian.edge.socket;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.server.config.Fields;
@@ -46,8 +47,8 @@ public record ListenerConfig(
         return tls.filter(ListenerTlsConfig::acme).isPresent();
     }
 
-    /** @param files of the certificate that the gateway orders */
-    public ListenerConfig withOrdered(KeyFiles files) {
+    /** @param files of the certificates that the gateway orders */
+    public ListenerConfig withOrdered(List<KeyFiles> files) {
         return new ListenerConfig(
                 address,
                 tls.map(it -> it.acme() ? it.withOrdered(files) : it),

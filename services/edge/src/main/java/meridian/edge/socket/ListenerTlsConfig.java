@@ -67,8 +67,8 @@ public record ListenerTlsConfig(
                         "Also serves the certificate of the top-level acme section."));
     }
 
-    ListenerTlsConfig withOrdered(KeyFiles files) {
+    ListenerTlsConfig withOrdered(List<KeyFiles> files) {
         return new ListenerTlsConfig(
-                Stream.concat(certificates.stream(), Stream.of(files)).toList(), oldest, clients, handshakeMax, false);
+                Stream.concat(certificates.stream(), files.stream()).toList(), oldest, clients, handshakeMax, false);
     }
 }
