@@ -447,6 +447,7 @@ class NodeConfigTest {
                                         Startup.ALWAYS,
                                         3L << 30,
                                         new PortConfig(Address.parse("10.0.0.2:9092"), tls("g.pem", "h.pem", "i.pem")),
+                                        true,
                                         Optional.of("kafka.example.org"),
                                         Optional.of(new StorageLocation(
                                                 "https://s3.example.org/old",

@@ -22,6 +22,7 @@ public record KafkaComponentConfig(
         Startup startup,
         long memory,
         PortConfig port,
+        boolean isPublic,
         Optional<String> advertised,
         Optional<StorageLocation> tieredStorage,
         boolean publicGroupNames,
@@ -49,6 +50,11 @@ public record KafkaComponentConfig(
                 startup,
                 memory,
                 new PortConfig(listen, tls),
+                fields.value(
+                        "public",
+                        Kinds.YES_OR_NO,
+                        "true",
+                        "Whether the ports for clients accept connections from machines that are not members of the cluster."),
                 fields.value(
                         "advertised-host",
                         Kinds.TEXT.orNothing(),

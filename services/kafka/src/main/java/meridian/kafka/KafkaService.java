@@ -21,12 +21,14 @@ import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.Formats;
 import meridian.base.NodeId;
+import meridian.cluster.Job;
 import meridian.cluster.ResourceId;
 import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.DamagedCopies;
 import meridian.component.FirstUse;
+import meridian.component.MemberAddresses;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.Problem;
@@ -53,6 +55,7 @@ import meridian.kafka.membership.BrokerRegistry;
 import meridian.kafka.membership.Rack;
 import meridian.kafka.placement.TopicImpact;
 import meridian.kafka.placement.TopicResidency;
+import meridian.kafka.security.AllowedClients;
 import meridian.kafka.startup.EarlyConnection;
 import meridian.kafka.startup.EarlyResponses;
 import meridian.net.NettyTransport;
@@ -80,6 +83,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MEMBERS_INTERVAL = Duration.ofSeconds(10);
 
     private final KafkaComponentConfig config;
     private final NodeContext node;
@@ -106,6 +110,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private volatile @Nullable RunningBroker broker;
     private volatile @Nullable BrokerMap known;
     private volatile String rack = "";
+    private volatile AllowedClients clients;
     private volatile boolean isStarting;
     private volatile String causeOfFailure = "";
 
@@ -117,10 +122,12 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.state());
         this.links = node.links();
+        this.clients = new AllowedClients(config.isPublic(), Set.of());
         this.firstUse = new FirstUse(node, EarlyConnection.WAIT_MAX, used::countDown);
         Address first = config.port().listen();
         for (Address address : List.of(first, new Address(first.host(), first.port() + 1))) {
-            var port = new EarlyConnection.Port(config.port(), !address.equals(first), earlyResponses, used);
+            var port = new EarlyConnection.Port(
+                    config.port(), !address.equals(first), earlyResponses, used, () -> clients);
             firstUse.hold(address, client -> new EarlyConnection(firstUse, client, port));
         }
         this.feeds = new FeedRegistry(node, used::countDown);
@@ -132,11 +139,24 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.recovery = new Recovery(node, this::running, this::restart);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
+        if (!config.isPublic()) {
+            MemberAddresses members = new MemberAddresses(node);
+            Job allow = node.jobs().every("allow-clients", MEMBERS_INTERVAL, () -> allowMembers(members));
+            node.cluster().onChange((_, _) -> allow.trigger());
+        }
         NewestMessages newest = new NewestMessages(topics);
         node.api().forUsersOf(TopicKind.KIND.permission()).read(TopicKind.MESSAGES, (request, search) -> {
             node.residencies().requireServable(Topics.id(search.name()));
             return newest.read(request, search);
         });
+    }
+
+    private void allowMembers(MemberAddresses members) throws InterruptedException, ExecutionException {
+        clients = AllowedClients.only(members.all());
+        BrokerProcess process = launched;
+        if (process != null && running().isPresent()) {
+            process.call(BrokerApi.ALLOW_CLIENTS, clients).get();
+        }
     }
 
     private Optional<RunningBroker> running() {
@@ -352,6 +372,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         firstUse.share();
         updateLinks();
         started.sendResidencies(node.residencies()).get();
+        started.call(BrokerApi.ALLOW_CLIENTS, clients).get();
         started.start(launch);
         recovery.begin(started);
         isStarting = false;

@@ -10,6 +10,7 @@ import meridian.kafka.repair.Election;
 import meridian.kafka.repair.LocalReplicas;
 import meridian.kafka.repair.MetadataCheck;
 import meridian.kafka.repair.PartitionId;
+import meridian.kafka.security.AllowedClients;
 import meridian.server.PipeRpc;
 import meridian.server.PipeRpc.Method;
 import meridian.store.feed.FeedStore;
@@ -29,6 +30,8 @@ public final class BrokerApi {
             new Method<>("set-replication-factor", Integer.class, Boolean.class);
     public static final Method<Boolean, Boolean> REFUSE_CLIENTS =
             new Method<>("refuse-clients", Boolean.class, Boolean.class);
+    public static final Method<AllowedClients, Boolean> ALLOW_CLIENTS =
+            new Method<>("allow-clients", AllowedClients.class, Boolean.class);
     static final Method<ResidencyTable, Boolean> SET_RESIDENCIES =
             new Method<>("set-residencies", ResidencyTable.class, Boolean.class);
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);

@@ -71,6 +71,7 @@ public final class BrokerMain implements BrokerContext {
         node.perform(BrokerApi.START, this::start);
         node.perform(BrokerApi.SET_LINKS, links::set);
         node.perform(BrokerApi.REFUSE_CLIENTS, guard::refuseAll);
+        node.perform(BrokerApi.ALLOW_CLIENTS, guard::allow);
         node.perform(BrokerApi.SET_RESIDENCIES, table -> residencies = table);
         node.perform(
                 BrokerApi.SET_FEEDS,

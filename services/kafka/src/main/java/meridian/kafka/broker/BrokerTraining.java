@@ -71,6 +71,7 @@ public final class BrokerTraining {
                 Startup.ALWAYS,
                 HEAP_BYTES,
                 new PortConfig(address, Optional.empty()),
+                true,
                 Optional.empty(),
                 Optional.empty(),
                 false,

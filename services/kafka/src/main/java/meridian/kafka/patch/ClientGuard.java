@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.access.Caller;
+import meridian.kafka.security.AllowedClients;
 import meridian.kafka.security.BrokerContext;
 import meridian.kafka.security.RoleAuthorizer;
 import meridian.server.PatchedLibrary;
@@ -53,6 +54,7 @@ public final class ClientGuard {
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final SequencedSet<Connection> untrusted = new LinkedHashSet<>();
     private volatile boolean refusesAll;
+    private volatile AllowedClients allowed = AllowedClients.ALL;
 
     public ClientGuard(BrokerContext context) {
         this.context = context;
@@ -79,6 +81,11 @@ public final class ClientGuard {
         if (refuses) {
             connections.forEach(Connection::disconnect);
         }
+    }
+
+    /** Closes each new connection from another machine. */
+    public void allow(AllowedClients clients) {
+        allowed = clients;
     }
 
     /** Kafka allocates a request's announced size at once, so a few silent clients could take all request memory. */
@@ -115,7 +122,7 @@ public final class ClientGuard {
             KafkaChannel built = original.buildChannel(id, key, receiveBytesMax, pool, metadata);
             Connection connection = new Connection(built, (SocketChannel) key.channel(), receiveBytesMax, pool);
             add(connection);
-            if (refusesAll || context.restoring().all()) {
+            if (refusesAll || context.restoring().all() || !allowed.contains(built.socketAddress())) {
                 connection.disconnect();
             }
             return connection.channel;

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import meridian.component.FirstUse;
+import meridian.kafka.security.AllowedClients;
 import meridian.server.Listener;
 import meridian.server.PortConfig;
 import meridian.server.Tasks;
@@ -25,7 +27,12 @@ public final class EarlyConnection extends FirstUse.Waiting {
     private final Port port;
 
     /** @param used is zero once the broker has been asked to start */
-    public record Port(PortConfig config, boolean needsLogin, EarlyResponses responses, CountDownLatch used) {}
+    public record Port(
+            PortConfig config,
+            boolean needsLogin,
+            EarlyResponses responses,
+            CountDownLatch used,
+            Supplier<AllowedClients> clients) {}
 
     public EarlyConnection(FirstUse ports, Listener.Client client, Port port) {
         super(ports, client);
@@ -35,7 +42,8 @@ public final class EarlyConnection extends FirstUse.Waiting {
     @Override
     protected boolean admits(InetAddress remote, byte firstByte) {
         // A request starts with its length, and a client's first one is small.
-        if (firstByte != (port.config.tls().isPresent() ? FirstUse.TLS_HANDSHAKE : 0)) {
+        if (firstByte != (port.config.tls().isPresent() ? FirstUse.TLS_HANDSHAKE : 0)
+                || !(isLocal() || port.clients.get().contains(remote))) {
             return false;
         }
         boolean allowed = port.used.getCount() == 0 || port.config.isOpen() || isLocal();

@@ -21,6 +21,7 @@ class BrokerSettingsTest {
                 Startup.ALWAYS,
                 1 << 28,
                 new PortConfig(new Address("0.0.0.0", 9092), Optional.empty()),
+                true,
                 Optional.of("kafka.test"),
                 Optional.empty(),
                 false,
