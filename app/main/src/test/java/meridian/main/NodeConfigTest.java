@@ -348,6 +348,7 @@ class NodeConfigTest {
                                 5L << 30,
                                 true,
                                 new SandboxConfig(SandboxConfig.Mode.REQUIRED, 7L << 30)),
+                        Optional.empty(),
                         new NodeConfig.Cluster(
                                 "orders",
                                 List.of(member(2), member(3)),

@@ -1,5 +1,6 @@
 package meridian.component;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public interface Component<C> {
 
     /** Reads its section. Defaults, checks, guide and schema come from this code. */
     C configure(Fields section);
+
+    /** Adds the defaults that its section has on a node with the section {@code production}. Its first port has TLS already. */
+    default void configureProduction(ObjectNode section, Production production) {}
 
     /** Returns whether the store depends on it, so that it must start first. */
     default boolean startsBeforeStore() {

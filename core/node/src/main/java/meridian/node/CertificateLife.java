@@ -21,9 +21,10 @@ import meridian.server.TlsFiles;
  * @param left negative if it has expired
  */
 record CertificateLife(Path file, Duration left) {
-    /** The certificate that expires first. Files are reread, because they may be renewed while the node runs. */
+    /** The certificate or CA that expires first. Files are reread, because they may be renewed while the node runs. */
     static Optional<CertificateLife> shortest(NodeConfig config, Disk disk, long unixMillis) {
-        return shown(config, disk).stream()
+        return config.certificateFiles().stream()
+                .flatMap(file -> read(file, disk).stream())
                 .min(Comparator.comparingLong(NodeReport.Certificate::expiresMillis))
                 .map(first -> new CertificateLife(
                         Path.of(first.file()), Duration.ofMillis(first.expiresMillis() - unixMillis)));

@@ -11,7 +11,6 @@ import meridian.component.Component;
 import meridian.component.NodeReport;
 import meridian.server.config.Description;
 import meridian.server.config.Tree;
-import meridian.server.config.YamlText;
 
 /** Generates the configuration guide from the definitions that also parse the file. */
 public final class ConfigGuide {
@@ -89,7 +88,7 @@ public final class ConfigGuide {
     /** The effective settings, key by key. */
     static List<NodeReport.Setting> settings(NodeConfig config) {
         List<NodeReport.Setting> settings = new ArrayList<>();
-        collect("", schema(config.componentTypes()), YamlText.parse(config.text()), settings);
+        collect("", schema(config.componentTypes()), config.tree(), settings);
         return settings;
     }
 

@@ -9,6 +9,7 @@ import meridian.access.AuditConfig;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.component.Component;
+import meridian.component.Production;
 import meridian.net.LinkLimits;
 import meridian.raft.RaftConfig;
 import meridian.server.PortConfig;
@@ -32,6 +33,7 @@ record ConfigSections(List<Component<?>> components, String text) {
 
     NodeConfig read(Fields file) {
         NodeConfig.Self self = file.group("node", ConfigSections::readSelf, "This node.");
+        Optional<Production> production = ProductionDefaults.read(file, components);
         NodeConfig.Cluster cluster = file.group("cluster", ConfigSections::readCluster, "The cluster it belongs to.");
         PeerPort peer = file.group("peer", ConfigSections::readPeer, "The port for the other nodes.");
         Address metrics =
@@ -52,6 +54,7 @@ record ConfigSections(List<Component<?>> components, String text) {
         NodeConfig.Log log = file.group("log", ConfigSections::readLog, "The node's log.");
         return new NodeConfig(
                 self,
+                production,
                 cluster,
                 new NodeConfig.Peer(peer.port(), peer.secretFile(), net),
                 new PortConfig(metrics, NodeConfig.clientPort(configured).port().tls()),

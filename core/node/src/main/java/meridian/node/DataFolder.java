@@ -15,7 +15,9 @@ import meridian.base.Randomness;
 import meridian.base.SpareCopy;
 import meridian.component.DamagedCopies;
 import meridian.component.PendingRestore;
+import meridian.component.Production;
 import meridian.component.Quarantine;
+import meridian.node.pki.KeyFolder;
 import meridian.raft.RaftConfig;
 import meridian.server.Refusal;
 import meridian.server.sandbox.Sandboxes;
@@ -46,6 +48,7 @@ public final class DataFolder implements AutoCloseable {
 
     /** Throws {@link Refusal} if the folder is in use, belongs to another node or key, or is corrupt or partially restored. */
     public static DataFolder open(NodeConfig config, Environment ports) {
+        config.production().ifPresent(production -> requireOrigin(config, production, ports.disk()));
         return open(
                 config.node().data(),
                 config.cluster().name(),
@@ -53,6 +56,19 @@ public final class DataFolder implements AutoCloseable {
                 config.unlock(ports.disk()),
                 ports.disk(),
                 ports.randomness());
+    }
+
+    /** A single node whose disk is not mounted would otherwise start an empty cluster, without access control. */
+    private static void requireOrigin(NodeConfig config, Production production, Disk disk) {
+        Path path = config.node().data();
+        Refusal.unless(
+                disk.exists(path.resolve(IDENTITY))
+                        || !isUntouched(path, disk)
+                        || disk.exists(production.keys().resolve(KeyFolder.FIRST_START))
+                        || !config.knownMembers(disk).isEmpty(),
+                REFUSED,
+                "The data folder " + path
+                        + " is empty, and there is no other node to copy from. Mount its disk, or restore a backup. For a new cluster, delete the configuration file and run `meridian init`.");
     }
 
     public static DataFolder open(

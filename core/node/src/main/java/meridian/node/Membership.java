@@ -1,6 +1,7 @@
 package meridian.node;
 
 import java.util.List;
+import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.raft.Member;
 
@@ -9,8 +10,8 @@ record Membership(Member self, List<Member> founders) {
     /** Only an initial member knows its own incarnation; it sends it to the others when it connects. */
     private static final long NOT_KNOWN_YET = 0;
 
-    static Membership of(NodeConfig config, long incarnation) {
-        List<ConfiguredMember> configured = config.cluster().members();
+    static Membership of(NodeConfig config, long incarnation, Disk disk) {
+        List<ConfiguredMember> configured = config.knownMembers(disk);
         NodeId id = config.node().id();
         ConfiguredMember self = configured.stream()
                 .filter(member -> member.id().equals(id))
@@ -28,8 +29,8 @@ record Membership(Member self, List<Member> founders) {
     private static ConfiguredMember alone(NodeConfig config) {
         return new ConfiguredMember(
                 config.node().id(),
-                config.peer().port().listen(),
-                config.client().url(),
+                config.peerAddress(),
+                config.advertised(config.client()).url(),
                 config.metrics().plainOnLoopback().url());
     }
 

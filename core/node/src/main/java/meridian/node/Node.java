@@ -57,6 +57,7 @@ import meridian.net.TransportConfig;
 import meridian.net.TransportSecurity;
 import meridian.node.access.AccessApi;
 import meridian.node.application.Applications;
+import meridian.node.pki.Pki;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
 import meridian.raft.Replicator;
@@ -306,6 +307,10 @@ public final class Node implements AutoCloseable {
                 .local(NodeReport.PORTS, (_, _) -> context.report().ports().toArray(NodeReport.Port[]::new));
         quarantine.register(context);
         new AccessApi(context).register();
+        Pki pki = new Pki(contextOf(Pki.NAME), config);
+        add(Pki.NAME, pki);
+        keep(contextOf(Pki.NAME).jobs());
+        pki.start();
         Applications applications = new Applications(contextOf(Applications.NAME), config);
         startComponents(false);
         keep(applications).register();
@@ -473,7 +478,7 @@ public final class Node implements AutoCloseable {
     }
 
     private RaftConfig raftConfig(DataFolder folder) {
-        Membership membership = Membership.of(config, folder.identity().incarnation());
+        Membership membership = Membership.of(config, folder.identity().incarnation(), ports.disk());
         return new RaftConfig(
                 folder.raft(),
                 config.cluster().name(),

@@ -4,11 +4,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.access.AccessConfig;
 import meridian.access.AuditConfig;
@@ -19,13 +21,17 @@ import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.component.ClientPort;
 import meridian.component.Component;
+import meridian.component.Production;
 import meridian.net.LinkLimits;
+import meridian.node.pki.KeyFolder;
 import meridian.raft.RaftConfig;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.config.Tree;
+import meridian.server.config.YamlText;
 import meridian.server.encryption.EncryptionConfig;
 import meridian.server.sandbox.SandboxConfig;
 import meridian.store.StoreConfig;
@@ -39,6 +45,7 @@ import meridian.store.rocks.StorageConfig;
  */
 public record NodeConfig(
         Self node,
+        Optional<Production> production,
         Cluster cluster,
         Peer peer,
         PortConfig metrics,
@@ -79,7 +86,61 @@ public record NodeConfig(
      * @throws InvalidConfigException with all problems at once
      */
     public static NodeConfig read(String yaml, Path folder, List<Component<?>> components) {
-        return ConfigFile.read(yaml, folder, Machine::variable, new ConfigSections(components, yaml)::read);
+        UnaryOperator<Tree> withDefaults = file -> {
+            if (!file.get(ProductionDefaults.SECTION).isGroup()) {
+                return file;
+            }
+            Optional<Production> production = ConfigFile.read(
+                    yaml,
+                    all -> all.only(List.of(ProductionDefaults.SECTION)),
+                    folder,
+                    Machine::variable,
+                    fields -> ProductionDefaults.read(fields, components));
+            return ProductionDefaults.addTo(file, production.orElseThrow(), components);
+        };
+        return ConfigFile.read(
+                yaml, withDefaults, folder, Machine::variable, new ConfigSections(components, yaml)::read);
+    }
+
+    /** Returns the parsed file, with the defaults of its section {@code production}. */
+    Tree tree() {
+        Tree file = YamlText.parse(text);
+        return production.isEmpty() ? file : ProductionDefaults.addTo(file, production.get(), componentTypes());
+    }
+
+    /** Returns the members of the section {@code cluster}, or else the others that a production node knew last. */
+    public List<ConfiguredMember> knownMembers(Disk disk) {
+        return cluster.members().isEmpty() && production.isPresent()
+                ? new KeyFolder(production.get().keys(), disk).members()
+                : cluster.members();
+    }
+
+    /** Returns where the other nodes reach this one, unless the section {@code cluster} says so. */
+    public Address peerAddress() {
+        return advertised(peer.port()).listen();
+    }
+
+    PortConfig advertised(PortConfig port) {
+        return production.isEmpty()
+                ? port
+                : new PortConfig(
+                        new Address(production.get().host(), port.listen().port()), port.tls());
+    }
+
+    /** Returns the files with the certificates and the CAs of its ports, and that of root in its folder of keys. */
+    public List<Path> certificateFiles() {
+        Set<Path> files = new LinkedHashSet<>();
+        tlsFiles().forEach(tls -> {
+            files.add(tls.certificate());
+            tls.authorities().ifPresent(files::add);
+        });
+        production.ifPresent(each -> files.add(each.keys().resolve(KeyFolder.ROOT_CERTIFICATE)));
+        return List.copyOf(files);
+    }
+
+    private Stream<TlsFiles> tlsFiles() {
+        return Stream.concat(Stream.of(peer.port()), components.stream().flatMap(each -> each.port().stream()))
+                .flatMap(port -> port.tls().stream());
     }
 
     /** Returns the client port, which cluster members and commands also know. */
@@ -148,11 +209,8 @@ public record NodeConfig(
                         file.stream(),
                         file.map(each -> each.toAbsolutePath().getParent()).stream(),
                         peer.secretFile().stream(),
-                        Stream.concat(
-                                        Stream.of(peer.port()),
-                                        components.stream().flatMap(each -> each.port().stream()))
-                                .flatMap(port -> port.tls().stream())
-                                .map(TlsFiles::key),
+                        production.stream().map(Production::keys),
+                        tlsFiles().map(TlsFiles::key),
                         encryption.stream()
                                 .flatMap(keys ->
                                         Stream.concat(keys.masterKeys().file().stream(), Stream.of(keys.keyring()))))

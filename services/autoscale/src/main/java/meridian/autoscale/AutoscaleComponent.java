@@ -1,5 +1,6 @@
 package meridian.autoscale;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.run.local.LocalRuntime;
 import meridian.server.config.Fields;
@@ -36,6 +38,11 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     @Override
     public AutoscaleConfig configure(Fields section) {
         return AutoscaleConfig.read(section);
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        section.putObject("process").put("enabled", true);
     }
 
     @Override

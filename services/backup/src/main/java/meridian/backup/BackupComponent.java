@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import meridian.backup.command.BackupCommands;
@@ -8,6 +9,7 @@ import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
 
@@ -31,6 +33,11 @@ public final class BackupComponent implements Component<BackupConfig> {
     @Override
     public BackupConfig configure(Fields section) {
         return BackupConfig.read(section);
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        section.putObject("to").put("url", "/var/backups/meridian");
     }
 
     @Override

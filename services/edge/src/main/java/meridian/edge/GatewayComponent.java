@@ -3,6 +3,7 @@ package meridian.edge;
 import static meridian.server.Refusal.Code.NOT_FOUND;
 import static meridian.server.Refusal.Code.REFUSED;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -29,6 +30,7 @@ import meridian.component.GatewayLoad;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
 import meridian.component.ServiceRoutes;
@@ -87,6 +89,12 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                         "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."),
                 ApplicationHosts.read(section),
                 StoredLimits.read(section));
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        section.put("default-listener", "0.0.0.0:80").putObject("https");
+        production.domain().ifPresent(domain -> section.put("domain", domain));
     }
 
     @Override

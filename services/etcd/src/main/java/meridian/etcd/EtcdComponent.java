@@ -1,5 +1,6 @@
 package meridian.etcd;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,8 @@ import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
 import meridian.server.PortConfig;
@@ -31,6 +34,12 @@ public final class EtcdComponent implements Component<EtcdConfig> {
     @Override
     public EtcdConfig configure(Fields section) {
         return EtcdConfig.read(section);
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        // Commands and joining machines use this port.
+        production.listenEverywhere(section, PortSpec.of(EtcdConfig.PORT, true));
     }
 
     @Override

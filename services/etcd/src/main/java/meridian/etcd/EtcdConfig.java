@@ -13,13 +13,15 @@ import meridian.server.config.Kinds;
 /** The port for etcd clients: the section {@code client}. Port 0 takes a free one. */
 public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limits, EtcdTimes times, HttpLimits http)
         implements ClientPort {
+    static final int PORT = 2379;
+
     private static final EtcdConfig DEFAULT = Description.defaults(EtcdConfig::read);
 
     static EtcdConfig read(Fields fields) {
         Address listen = fields.value(
                 "listen",
                 Kinds.ADDRESS,
-                "127.0.0.1:2379",
+                "127.0.0.1:" + PORT,
                 "Where etcd clients connect. Beyond loopback it requires `client.tls`, and of clients a certificate"
                         + " or a login.");
         Optional<TlsFiles> tls = fields.optionalGroup(

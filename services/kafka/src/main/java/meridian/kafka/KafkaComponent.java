@@ -1,5 +1,6 @@
 package meridian.kafka;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.kafka.KafkaService.Details;
@@ -47,6 +49,13 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public KafkaComponentConfig configure(Fields section) {
         return KafkaComponentConfig.read(section);
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        // A client connects to all brokers, so even the applications on the nodes need more than loopback.
+        production.listenEverywhere(section, KafkaComponentConfig.PORTS);
+        section.put("public", production.open().contains(name()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package meridian.messaging;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
+import meridian.component.Production;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.messaging.RunningMessaging.Details;
@@ -44,6 +46,13 @@ public final class MessagingComponent implements Component<MessagingConfig> {
     @Override
     public MessagingConfig configure(Fields section) {
         return MessagingConfig.read(section);
+    }
+
+    @Override
+    public void configureProduction(ObjectNode section, Production production) {
+        if (!production.open().contains(name())) {
+            section.put("advertised-host", "127.0.0.1");
+        }
     }
 
     @Override

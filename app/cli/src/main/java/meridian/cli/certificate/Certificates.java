@@ -1,19 +1,27 @@
 package meridian.cli.certificate;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.command.Failure;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.util.IPAddress;
+import meridian.command.Screen;
+import meridian.node.pki.Authorities;
+import meridian.node.pki.Authority;
+import meridian.server.CertifiedKey;
 
 /**
  * The certificates of a cluster, in an owner-only folder. Nodes and clients have separate CAs, so that a client cannot
@@ -26,9 +34,29 @@ public record Certificates(Path folder, Disk disk) {
     private static final String NODES = "nodes-authority";
     private static final String CLIENTS = "clients-authority";
     private static final String FOLDER = "certs";
-    private static final List<String> HERE = List.of("localhost", "127.0.0.1", "::1");
-    private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?[a-zA-Z0-9_][a-zA-Z0-9._-]*");
+    private static final Duration WARNING_TIME = Duration.ofDays(30);
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}");
+
+    /** Warns of a file whose certificates expire soon, and refuses one whose have. A handshake would fail without a reason. */
+    public static void requireValid(Path file, Screen screen, Disk disk) {
+        Instant end;
+        try {
+            end = CertifiedKey.certificates(Bytes.wrap(disk.read(file))).stream()
+                    .map(each -> each.getNotAfter().toInstant())
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        } catch (GeneralSecurityException | UncheckedIOException _) {
+            // The connection reports a file that cannot be used.
+            return;
+        }
+        String remedy = " Run ./meridian cert renew where the CAs are, and copy the new file.";
+        if (end.isBefore(Authority.now())) {
+            throw new Failure("The certificate in " + file + " expired at " + end + "." + remedy);
+        }
+        if (end.isBefore(Authority.now().plus(WARNING_TIME))) {
+            screen.remark("The certificate in " + file + " expires at " + end + "." + remedy);
+        }
+    }
 
     public static Certificates in(Path clusterFolder, Disk disk) {
         return new Certificates(clusterFolder.resolve(FOLDER), disk);
@@ -66,44 +94,63 @@ public record Certificates(Path folder, Disk disk) {
                             + " already. To create new ones, move that folder away; all certificates issued so far become invalid.");
         }
         disk.createPrivateFolder(folder);
-        Authority.create("meridian clients").write(folder, CLIENTS, disk);
+        write(CLIENTS, Authority.create("meridian clients"));
         issueClient(ROOT);
         // Written last, because it marks the set as complete.
-        Authority.create("meridian nodes").write(folder, NODES, disk);
+        write(NODES, Authority.create("meridian nodes"));
     }
 
     /** @param hosts names and addresses under which clients reach the node, besides this machine's own */
     public void issueNode(String id, List<String> hosts) {
-        authority(NODES).issue(folder, id, id, names(id, hosts), Authority.Purpose.NODE, disk);
+        issue(authority(NODES), id, id, names(id, hosts), Authority.Purpose.NODE);
     }
 
     /** Reads the CA, and returns a function from a node's own public key to its certificate in PEM. */
     public Function<PublicKey, byte[]> nodeSigner(String id, List<String> hosts) {
         Authority authority = authority(NODES);
-        List<GeneralName> names = names(id, hosts);
-        return key -> Authority.pem(authority.certify(key, id, names, Authority.Purpose.NODE));
+        List<String> names = names(id, hosts);
+        return key -> Authority.pem(authority.certify(key, id, names, Authority.Purpose.NODE, Authority.now()));
     }
 
     /** Returns the names in a node's certificate, and refuses invalid ones. */
-    static List<GeneralName> names(String id, List<String> hosts) {
+    static List<String> names(String id, List<String> hosts) {
         if (List.of(NODES, CLIENTS, clientFile(ROOT)).contains(id)) {
             throw new Failure(
                     "A node cannot be called '" + id + "': its certificate would replace the one of that name.");
         }
-        List<GeneralName> names = new ArrayList<>(List.of(new GeneralName(GeneralName.dNSName, require(id))));
-        HERE.forEach(host -> names.add(name(host)));
-        hosts.forEach(host -> names.add(name(host)));
-        return names;
+        for (String host : hosts) {
+            if (!Authority.isHost(host)) {
+                throw new Failure("'" + host
+                        + "' is no host name or address: write it in ASCII, without a scheme, a port or spaces.");
+            }
+        }
+        return Authority.namesOfNode(require(id), hosts);
     }
 
     void issueClient(String name) {
-        authority(CLIENTS).issue(folder, clientFile(require(name)), name, List.of(), Authority.Purpose.CLIENT, disk);
+        issue(authority(CLIENTS), clientFile(require(name)), name, List.of(), Authority.Purpose.CLIENT);
+    }
+
+    private void issue(Authority issuer, String file, String name, List<String> hosts, Authority.Purpose purpose) {
+        KeyPair keys = Authority.newKeys();
+        write(file, issuer.certify(keys.getPublic(), name, hosts, purpose, Authority.now()), keys.getPrivate());
+    }
+
+    private void write(String file, Authority authority) {
+        write(file, authority.certificate(), authority.key());
+    }
+
+    private void write(String file, X509Certificate certificate, PrivateKey key) {
+        disk.replace(key(file), Authority.pem(key));
+        // The folder is owner-only, but the key may be copied to a node's machine with its permissions.
+        disk.hide(key(file));
+        disk.replace(certificate(file), Authority.pem(certificate));
     }
 
     /** Replaces the certificates of both CAs and all in the folder that they have issued, and returns their files. No key changes. */
     List<Path> renew() {
-        Authority nodes = authority(NODES).renewed();
-        Authority clients = authority(CLIENTS).renewed();
+        Authority nodes = authority(NODES).renewed(Authority.now());
+        Authority clients = authority(CLIENTS).renewed(Authority.now());
         Map<Path, X509Certificate> renewed =
                 new TreeMap<>(Map.of(nodesAuthority(), nodes.certificate(), clientsAuthority(), clients.certificate()));
         for (Path file : disk.list(folder)) {
@@ -113,11 +160,11 @@ public record Certificates(Path folder, Disk disk) {
             try {
                 X509Certificate old = Authority.parse(disk.read(file));
                 if (nodes.hasIssued(old)) {
-                    renewed.put(file, nodes.renew(old, Authority.Purpose.NODE));
+                    renewed.put(file, nodes.renew(old, Authority.Purpose.NODE, Authority.now()));
                 } else if (clients.hasIssued(old)) {
-                    renewed.put(file, clients.renew(old, Authority.Purpose.CLIENT));
+                    renewed.put(file, clients.renew(old, Authority.Purpose.CLIENT, Authority.now()));
                 }
-            } catch (CertificateException e) {
+            } catch (GeneralSecurityException e) {
                 throw new Failure(
                         file + " is not a certificate (" + e.getMessage() + "). Move it away; nothing was renewed.", e);
             }
@@ -126,22 +173,20 @@ public record Certificates(Path folder, Disk disk) {
         return List.copyOf(renewed.keySet());
     }
 
+    /** Returns both CAs with their keys. */
+    public Authorities authorities() {
+        return new Authorities(authority(NODES), authority(CLIENTS));
+    }
+
     private Authority authority(String name) {
         if (!disk.exists(certificate(name))) {
             throw new Failure("There is no authority in " + folder + ". Create one: ./meridian cert init");
         }
-        return Authority.read(folder, name, disk);
-    }
-
-    private static GeneralName name(String host) {
-        if (IPAddress.isValid(host)) {
-            return new GeneralName(GeneralName.iPAddress, host);
+        try {
+            return Authority.parse(Bytes.wrap(disk.read(certificate(name))), Bytes.wrap(disk.read(key(name))));
+        } catch (GeneralSecurityException e) {
+            throw new Failure("The authority in " + folder + " cannot be read: " + e.getMessage(), e);
         }
-        if (!HOST_NAME.matcher(host).matches()) {
-            throw new Failure("'" + host
-                    + "' is no host name or address: write it in ASCII, without a scheme, a port or spaces.");
-        }
-        return new GeneralName(GeneralName.dNSName, host);
     }
 
     private static String require(String name) {

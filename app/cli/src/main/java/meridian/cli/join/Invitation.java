@@ -28,8 +28,8 @@ import javax.net.ssl.SSLSocket;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Machine;
-import meridian.cli.certificate.Authority;
 import meridian.command.Failure;
+import meridian.node.pki.Authority;
 import meridian.raft.Failures;
 import meridian.server.Json;
 

@@ -219,7 +219,8 @@ public final class UpCommand extends LocalCommand implements Callable<Integer> {
         if (node.isRunning()) {
             throw new Failure(node.id() + " is running: stop the cluster first (./meridian down).");
         }
-        if (node.config().cluster().members().size() <= 1) {
+        if (node.config().knownMembers(disk).stream()
+                .allMatch(member -> member.id().name().equals(node.id()))) {
             throw new Failure(
                     node.id()
                             + " is the only node: there is no peer to resync from. To start over without its data: ./meridian up --fresh");

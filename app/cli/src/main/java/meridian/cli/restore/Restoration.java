@@ -9,6 +9,7 @@ import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.cluster.Cluster;
+import meridian.command.Failure;
 import meridian.node.DataFolder;
 import meridian.node.NodeConfig;
 import meridian.spaces.SpaceBackup;
@@ -35,6 +36,13 @@ public record Restoration(Disk disk, Path archive, List<Path> spaces, Map<String
      * @param progress called after each node with the number of restored nodes
      */
     public void into(List<NodeConfig> nodes, IntConsumer progress) {
+        for (NodeConfig node : nodes) {
+            if (node.cluster().members().isEmpty() && !node.knownMembers(disk).isEmpty()) {
+                throw new Failure(
+                        node.node().id()
+                                + " would wait for its former members. Restore one machine: delete its configuration file, and run `meridian init --recover`. Then join the others.");
+            }
+        }
         nodes.forEach(node -> DataFolder.requireUnused(node.node().data(), disk));
         try {
             nodes.forEach(this::mark);

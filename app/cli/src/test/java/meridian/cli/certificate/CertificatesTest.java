@@ -20,6 +20,7 @@ import java.util.Set;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.command.Failure;
+import meridian.node.pki.Authority;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
@@ -196,8 +197,7 @@ class CertificatesTest {
 
     /** Turns a certificate of the nodes' CA into what version 1.0.0 has issued. */
     private void removeKeyIdentifiers(String name) throws Exception {
-        PrivateKey key =
-                Authority.read(certificates.folder(), "nodes-authority", DISK).key();
+        PrivateKey key = certificates.authorities().nodes().key();
         X509CertificateHolder old = new X509v3CertificateBuilder(holder(name))
                 .removeExtension(Extension.subjectKeyIdentifier)
                 .removeExtension(Extension.authorityKeyIdentifier)

@@ -11,6 +11,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.Spelling;
@@ -108,8 +109,18 @@ public final class ConfigFile implements Fields {
 
     /** @param environment the variables; the file's author can read them, so it must be the operator */
     public static <T> T read(String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
+        return read(yaml, UnaryOperator.identity(), folder, environment, part);
+    }
+
+    /** @param change is applied to the parsed file before it is read */
+    public static <T> T read(
+            String yaml,
+            UnaryOperator<Tree> change,
+            Path folder,
+            Function<String, Optional<String>> environment,
+            Part<T> part) {
         List<Problem> duplicates = new ArrayList<>();
-        Tree tree = YamlText.parse(yaml, duplicates::add);
+        Tree tree = change.apply(YamlText.parse(yaml, duplicates::add));
         return new Reading(tree, folder, Confinement.NONE, environment)
                 .run(part, duplicates)
                 .orThrow();

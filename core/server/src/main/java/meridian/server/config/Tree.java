@@ -273,6 +273,20 @@ public final class Tree {
         return with(of(get(key).position, value));
     }
 
+    /** Returns this group with those keys of the defaults that it lacks, also in the groups below it. */
+    public Tree withDefaults(JsonNode defaults) {
+        Tree all = this;
+        for (Map.Entry<String, JsonNode> entry : defaults.properties()) {
+            Tree given = get(entry.getKey());
+            if (given.isNothing()) {
+                all = all.with(entry.getKey(), entry.getValue());
+            } else if (given.isGroup()) {
+                all = all.with(given.withDefaults(entry.getValue()));
+            }
+        }
+        return all;
+    }
+
     /** Returns this group with a changed copy of one of its nodes. */
     public Tree with(Tree child) {
         Map<String, Tree> next = new LinkedHashMap<>(entries);

@@ -18,7 +18,7 @@ import meridian.server.Refusal;
 
 /**
  * The source of the master keys: a file, or a shell command that prints them. Each line is a key in hexadecimal or Base64. The first
- * is the current one; others are there during a rotation.
+ * is the current one; others are there during a rotation. A line that begins with {@code #} is a comment.
  */
 public record MasterKeys(Optional<Path> file, Optional<String> command) {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
                 .toUtf8()
                 .lines()
                 .map(String::strip)
-                .filter(line -> !line.isEmpty())
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(this::parse)
                 .toList();
         Refusal.unless(!keys.isEmpty(), REFUSED, "There is no master key in " + this + ".");

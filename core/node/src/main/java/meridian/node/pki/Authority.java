@@ -1,29 +1,29 @@
-package meridian.cli.certificate;
+package meridian.node.pki;
 
-import java.io.ByteArrayInputStream;
+import static meridian.server.Refusal.Code.INVALID;
+
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
-import meridian.base.Disk;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.base.Machine;
-import meridian.command.Failure;
+import meridian.server.CertifiedKey;
+import meridian.server.Refusal;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -41,8 +41,9 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
-/** A private certificate authority: two PEM files, and the certificates it signs. */
+/** A private certificate authority (CA). */
 public record Authority(X509Certificate certificate, PrivateKey key) {
     private static final Duration OWN_LIFE = Duration.ofDays(3650);
     private static final Duration LIFE = Duration.ofDays(825);
@@ -52,9 +53,11 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
 
     private static final String SIGNATURE = "SHA256withECDSA";
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?[a-zA-Z0-9_][a-zA-Z0-9._-]*");
+    private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
     /** Key usage of a certificate. */
-    enum Purpose {
+    public enum Purpose {
         /** Server and peer authentication. */
         NODE,
         CLIENT;
@@ -69,16 +72,16 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
 
     public static Authority create(String name) {
-        return selfSigned(name, newKeys());
+        return selfSigned(name, newKeys(), now());
     }
 
     /** Returns the same CA with a new certificate. What it has issued stays valid, since its name and its key are unchanged. */
-    Authority renewed() {
-        return selfSigned(commonName(certificate), new KeyPair(certificate.getPublicKey(), key));
+    public Authority renewed(Instant now) {
+        return selfSigned(commonName(certificate), new KeyPair(certificate.getPublicKey(), key), now);
     }
 
-    private static Authority selfSigned(String name, KeyPair keys) {
-        X509v3CertificateBuilder builder = builder(name, keys.getPublic(), name, keys.getPublic(), OWN_LIFE);
+    private static Authority selfSigned(String name, KeyPair keys, Instant now) {
+        X509v3CertificateBuilder builder = builder(name, keys.getPublic(), name, keys.getPublic(), now, OWN_LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -88,37 +91,56 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         return new Authority(sign(builder, keys.getPrivate()), keys.getPrivate());
     }
 
-    /** Reads what {@link #write} wrote. */
-    static Authority read(Path folder, String name, Disk disk) {
-        try {
-            return new Authority(
-                    parse(disk.read(folder.resolve(name + ".crt"))),
-                    KeyFactory.getInstance("EC")
-                            .generatePrivate(
-                                    new PKCS8EncodedKeySpec(unwrap(disk.read(folder.resolve(name + ".key"))))));
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new Failure("The authority in " + folder + " cannot be read: " + e.getMessage(), e);
+    /** Returns the time by which this machine checks certificates. */
+    public static Instant now() {
+        return Instant.ofEpochMilli(Machine.clock().unixMillis());
+    }
+
+    /** @throws GeneralSecurityException unless these are a CA's certificate and its key, in PEM */
+    public static Authority parse(Bytes certificate, Bytes key) throws GeneralSecurityException {
+        CertifiedKey parsed = CertifiedKey.parse(certificate, key);
+        if (parsed.chain().getFirst().getBasicConstraints() < 0
+                || !parsed.key().getAlgorithm().equals("EC")) {
+            throw new CertificateException("it is not a CA of `meridian cert init`");
         }
+        return new Authority(parsed.chain().getFirst(), parsed.key());
     }
 
-    static X509Certificate parse(byte[] pem) throws CertificateException {
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+    /** Returns the first certificate of a PEM file. */
+    public static X509Certificate parse(byte[] pem) throws GeneralSecurityException {
+        return CertifiedKey.certificates(Bytes.wrap(pem)).getFirst();
     }
 
-    void write(Path folder, String name, Disk disk) {
-        write(folder, name, certificate, key, disk);
+    /**
+     * Returns all names for the certificate of a node.
+     *
+     * @param hosts names and addresses under which clients reach it, besides those of loopback
+     */
+    public static List<String> namesOfNode(String id, List<String> hosts) {
+        return Stream.of(List.of(id), LOOPBACK, hosts)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
     }
 
-    /** Generates and writes a key and a certificate. */
-    void issue(Path folder, String file, String name, List<GeneralName> hosts, Purpose purpose, Disk disk) {
-        KeyPair keys = newKeys();
-        write(folder, file, certify(keys.getPublic(), name, hosts, purpose), keys.getPrivate(), disk);
+    public static boolean isHost(String text) {
+        return IPAddress.isValid(text) || HOST_NAME.matcher(text).matches();
     }
 
-    X509Certificate certify(PublicKey subjectKey, String name, List<GeneralName> hosts, Purpose purpose) {
+    private static GeneralName nameOf(String host) {
+        return new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
+    }
+
+    /** @param hosts each must be {@link #isHost valid} */
+    public X509Certificate certify(
+            PublicKey subjectKey, String name, List<String> hosts, Purpose purpose, Instant now) {
+        return sign(subjectKey, name, hosts.stream().map(Authority::nameOf).toList(), purpose, now);
+    }
+
+    private X509Certificate sign(
+            PublicKey subjectKey, String name, List<GeneralName> hosts, Purpose purpose, Instant now) {
         X509v3CertificateBuilder builder =
-                builder(commonName(certificate), certificate.getPublicKey(), name, subjectKey, LIFE);
+                builder(commonName(certificate), certificate.getPublicKey(), name, subjectKey, now, LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -128,12 +150,12 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
                         Extension.subjectAlternativeName, false, new GeneralNames(hosts.toArray(GeneralName[]::new)));
             }
         } catch (CertIOException e) {
-            throw new Failure("The names " + hosts + " do not fit into a certificate: " + e.getMessage(), e);
+            throw new Refusal(INVALID, "The names " + hosts + " do not fit into a certificate: " + e.getMessage(), e);
         }
         return sign(builder, key);
     }
 
-    boolean hasIssued(X509Certificate other) {
+    public boolean hasIssued(X509Certificate other) {
         try {
             other.verify(certificate.getPublicKey());
             return true;
@@ -143,11 +165,23 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     }
 
     /** Returns a new certificate for the key, the name and the hosts of an old one. */
-    X509Certificate renew(X509Certificate old, Purpose purpose) throws CertificateEncodingException {
-        GeneralNames hosts = GeneralNames.fromExtensions(
-                new JcaX509CertificateHolder(old).getExtensions(), Extension.subjectAlternativeName);
-        return certify(
-                old.getPublicKey(), commonName(old), hosts == null ? List.of() : List.of(hosts.getNames()), purpose);
+    public X509Certificate renew(X509Certificate old, Purpose purpose, Instant now) {
+        return sign(old.getPublicKey(), commonName(old), hostsOf(old), purpose, now);
+    }
+
+    /** Returns whether the certificate is valid for exactly these hosts. */
+    static boolean hasHosts(X509Certificate certificate, List<String> hosts) {
+        return hostsOf(certificate).equals(hosts.stream().map(Authority::nameOf).toList());
+    }
+
+    private static List<GeneralName> hostsOf(X509Certificate certificate) {
+        try {
+            GeneralNames hosts = GeneralNames.fromExtensions(
+                    new JcaX509CertificateHolder(certificate).getExtensions(), Extension.subjectAlternativeName);
+            return hosts == null ? List.of() : List.of(hosts.getNames());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a parsed certificate is encodable", e);
+        }
     }
 
     private static String commonName(X509Certificate certificate) {
@@ -166,8 +200,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
 
     /** Strict clients, such as Python from 3.13 on, require the identifiers of both keys. */
     private static X509v3CertificateBuilder builder(
-            String issuer, PublicKey issuerKey, String subject, PublicKey subjectKey, Duration life) {
-        Instant now = Instant.ofEpochMilli(Machine.clock().unixMillis());
+            String issuer, PublicKey issuerKey, String subject, PublicKey subjectKey, Instant now, Duration life) {
         BigInteger serial =
                 BigInteger.valueOf(Machine.randomness().nextLong() >>> 1).add(BigInteger.ONE);
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
@@ -197,19 +230,11 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    private static void write(Path folder, String name, X509Certificate certificate, PrivateKey key, Disk disk) {
-        Path keyFile = folder.resolve(name + ".key");
-        disk.replace(keyFile, pem(key));
-        // The folder is owner-only, but the key may be copied to a node's machine with its permissions.
-        disk.hide(keyFile);
-        disk.replace(folder.resolve(name + ".crt"), pem(certificate));
-    }
-
     public static byte[] pem(PrivateKey key) {
         return wrap("PRIVATE KEY", key.getEncoded());
     }
 
-    static byte[] pem(X509Certificate certificate) {
+    public static byte[] pem(X509Certificate certificate) {
         try {
             return wrap("CERTIFICATE", certificate.getEncoded());
         } catch (GeneralSecurityException e) {
@@ -220,10 +245,5 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
     private static byte[] wrap(String what, byte[] bytes) {
         return ("-----BEGIN " + what + "-----\n" + PEM.encodeToString(bytes) + "\n-----END " + what + "-----\n")
                 .getBytes(StandardCharsets.US_ASCII);
-    }
-
-    private static byte[] unwrap(byte[] pem) {
-        return Base64.getMimeDecoder()
-                .decode(new String(pem, StandardCharsets.US_ASCII).replaceAll("-----[A-Z ]+-----", ""));
     }
 }
