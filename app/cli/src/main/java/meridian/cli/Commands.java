@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.cli.application.ApplyCommand;
 import meridian.cli.application.DiffCommand;
@@ -17,6 +18,7 @@ import meridian.cli.application.ExportCommand;
 import meridian.cli.certificate.CertCommand;
 import meridian.cli.dev.DevCommand;
 import meridian.cli.dev.EnvCommand;
+import meridian.cli.join.InitCommand;
 import meridian.cli.join.InviteCommand;
 import meridian.cli.join.JoinCommand;
 import meridian.cli.local.ClusterOptions;
@@ -30,6 +32,7 @@ import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
+import meridian.command.Remote;
 import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import meridian.component.Component;
@@ -151,6 +154,7 @@ final class Commands implements Installation.Context {
                         CommandEntry.of("doctor", () -> new DoctorCommand()),
                         CommandEntry.group("member", "Manages cluster members.", this::members)
                                 .suggestedFor("node", "nodes"),
+                        CommandEntry.of("init", () -> new InitCommand()).suggestedFor("setup", "install"),
                         CommandEntry.of("join", () -> new JoinCommand()),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
@@ -243,7 +247,8 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("init", () -> new CertCommand.Init()),
                 CommandEntry.of("node", () -> new CertCommand.Node()),
                 CommandEntry.of("client", () -> new CertCommand.Client()),
-                CommandEntry.of("renew", () -> new CertCommand.Renew()));
+                CommandEntry.of("renew", () -> new CertCommand.Renew()),
+                CommandEntry.of("adopt", () -> new CertCommand.Adopt()));
     }
 
     private List<CommandEntry> encryption() {
@@ -252,7 +257,8 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate()));
     }
 
-    Contexts contexts() {
+    @Override
+    public Contexts contexts() {
         return new Contexts(environment, disk);
     }
 
@@ -302,7 +308,15 @@ final class Commands implements Installation.Context {
 
     @Override
     public RemoteOptions remote() {
-        return new RemoteOptions(installation, disk, passwords, environment, contexts());
+        return new RemoteOptions(installation, screen, disk, passwords, environment, contexts());
+    }
+
+    @Override
+    public Remote remote(Address node, Optional<Remote.ClientTls> tls) {
+        PasswordSource none = new PasswordSource(_ -> Optional.empty(), input);
+        RemoteOptions remote = new RemoteOptions(installation, screen, disk, none, environment, contexts());
+        remote.use(node.toString(), tls);
+        return remote;
     }
 
     @Override

@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.base.Disk;
 import meridian.command.Failure;
+import meridian.command.Remote;
 import meridian.server.Json;
 
 /** Stored contexts and the current one, which commands use by default: {@code meridian context}. */
-record Contexts(Function<String, Optional<String>> environment, Disk disk) {
+public record Contexts(Function<String, Optional<String>> environment, Disk disk) {
     /** The cluster of this machine, which needs no entry. */
     static final String LOCAL = "local";
 
@@ -37,12 +38,17 @@ record Contexts(Function<String, Optional<String>> environment, Disk disk) {
         }
     }
 
+    /** Returns the user's home folder. */
+    public Path home() {
+        return Path.of(environment.apply("HOME").orElse(""));
+    }
+
     Path file() {
         Path folder = environment
                 .apply("XDG_CONFIG_HOME")
                 .filter(value -> !value.isEmpty())
                 .map(Path::of)
-                .orElseGet(() -> Path.of(environment.apply("HOME").orElse("")).resolve(".config"));
+                .orElseGet(() -> home().resolve(".config"));
         return folder.resolve("meridian/contexts.json").toAbsolutePath();
     }
 
@@ -95,6 +101,18 @@ record Contexts(Function<String, Optional<String>> environment, Disk disk) {
         ObjectNode settings = root.withObjectProperty(ALL).putObject(context.name());
         new TreeMap<>(context.settings()).forEach(settings::put);
         write(root);
+    }
+
+    /** Creates or replaces a context for a cluster with TLS, and makes it the current one. */
+    public void switchTo(String name, String endpoints, Remote.ClientTls tls) {
+        Map<String, String> settings = new TreeMap<>(
+                Map.of("endpoints", endpoints, "cacert", tls.authorities().toString()));
+        if (tls.certificate() != null && tls.key() != null) {
+            settings.put("cert", tls.certificate().toString());
+            settings.put("key", tls.key().toString());
+        }
+        set(new Context(name, settings));
+        use(name);
     }
 
     void delete(String name) {

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -33,8 +34,10 @@ import meridian.api.Api;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
+import meridian.cli.certificate.ClusterAuthority;
 import meridian.cli.http2.SingleCalls;
 import meridian.cli.local.ClusterOptions;
+import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
@@ -47,6 +50,8 @@ import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.command.SavedLogin;
+import meridian.command.Screen;
+import meridian.component.NodeReport;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +111,9 @@ final class RemoteOptions implements Remote {
 
     private @Nullable String password;
     private @Nullable SSLSocketFactory sockets;
+    private boolean isCertificateChecked;
     private final Installation installation;
+    private final Screen screen;
     private final Disk disk;
     private final PasswordSource passwords;
     private final Function<String, Optional<String>> environment;
@@ -114,12 +121,14 @@ final class RemoteOptions implements Remote {
 
     RemoteOptions(
             Installation installation,
+            Screen screen,
             Disk disk,
             PasswordSource passwords,
             Function<String, Optional<String>> environment,
             Contexts contexts) {
         this.cluster = new ClusterOptions(installation, disk);
         this.installation = installation;
+        this.screen = screen;
         this.disk = disk;
         this.passwords = passwords;
         this.environment = environment;
@@ -164,6 +173,31 @@ final class RemoteOptions implements Remote {
             certificate = context.get("cert").map(Path::of).orElse(null);
             key = context.get("key").map(Path::of).orElse(null);
         }
+    }
+
+    void use(String nodes, Optional<ClientTls> tls) {
+        endpoints = nodes;
+        authorities = tls.map(ClientTls::authorities).orElse(null);
+        certificate = tls.map(ClientTls::certificate).orElse(null);
+        key = tls.map(ClientTls::key).orElse(null);
+    }
+
+    @Override
+    public void addContext(String nodes, Optional<String> fingerprint) {
+        List<Address> addresses = Stream.of(nodes.split(","))
+                .map(each -> Refusal.unlessValid("host", () -> Address.parse(each, ClusterPlan.BASE_PORT_DEFAULT)))
+                .toList();
+        endpoints = addresses.stream().map(Address::toString).collect(Collectors.joining(","));
+        String name = addresses.getFirst().host();
+        Path file = contexts.file().resolveSibling("authorities").resolve(ApiClient.segment(name) + ".crt");
+        ClusterAuthority.fetch(addresses.stream()
+                        .filter(RemoteOptions::accepts)
+                        .findFirst()
+                        .orElse(addresses.getFirst()))
+                .trust(file, fingerprint, screen, disk);
+        ClientTls tls = new ClientTls(file, null, null);
+        use(endpoints, Optional.of(tls));
+        contexts.switchTo(name, endpoints, tls);
     }
 
     @Override
@@ -242,8 +276,8 @@ final class RemoteOptions implements Remote {
 
     private <T> T connect(int attempt, BiFunction<Address, Channel, T> work) {
         complete();
-        Address address = reachable(attempt);
         Optional<ClientTls> tls = tls();
+        Address address = reachable(attempt);
         AtomicReference<ManagedChannel> opened = new AtomicReference<>();
         Supplier<ManagedChannel> transport =
                 () -> opened.updateAndGet(open -> open == null ? open(address, tls) : open);
@@ -437,6 +471,22 @@ final class RemoteOptions implements Remote {
     }
 
     @Override
+    public List<Address> listening(String component, int port) {
+        List<Address> addresses = Remote.super.listening(component, port);
+        if (addresses.stream().noneMatch(each -> each.isLoopback() || accepts(each))) {
+            for (NodeReport.Port each : with(cluster -> NodeReport.PORTS.send(cluster))) {
+                if (each.component().equals(component)
+                        && Address.parse(each.listen()).isLoopback()) {
+                    throw new Failure("The port of " + component
+                            + " serves only the nodes' own machines. Run this on one of them, or open it with production.open or "
+                            + component + ".listen.");
+                }
+            }
+        }
+        return addresses;
+    }
+
+    @Override
     public LocalNodes local() {
         return cluster;
     }
@@ -446,6 +496,13 @@ final class RemoteOptions implements Remote {
     public Optional<ClientTls> tls() {
         complete();
         if (authorities != null) {
+            if (!isCertificateChecked) {
+                isCertificateChecked = true;
+                Certificates.requireValid(authorities, screen, disk);
+                if (certificate != null) {
+                    Certificates.requireValid(certificate, screen, disk);
+                }
+            }
             return Optional.of(new ClientTls(authorities, certificate, key));
         }
         Certificates own = Certificates.in(cluster.folder(), disk);

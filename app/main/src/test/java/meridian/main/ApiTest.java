@@ -59,7 +59,7 @@ class ApiTest {
     private static final String SECRET = "hush";
 
     /** These need no login, because they obtain one, or only use files or processes of this machine, or its nodes' public status. */
-    private static final String LOCAL = "up|status|doctor|env|access secret|context set|member invite|login|logout";
+    private static final String LOCAL = "up|status|doctor|env|access secret|context set|login|logout";
 
     /** These need a Redis server or psql. */
     private static final String OTHER_PROGRAMS = "cache import|sql shell";
@@ -76,6 +76,7 @@ class ApiTest {
             entry("files share", " s3://xyz/x"),
             entry("files (cp|sync)", " s3://xyz/x HOME/x"),
             entry("elect", " x x"),
+            entry("cert adopt", " HOME/pki"),
             entry("zk recover", " n1 --accept-data-loss"));
 
     @AutoClose
@@ -161,12 +162,15 @@ class ApiTest {
         assertThat(routes("x"))
                 .filteredOn(ApiCall::isPublic)
                 .containsExactly(
+                        "GET login/authority",
                         "POST login/authorize",
                         "POST login/code",
                         "POST login/device",
                         "POST login/device-poll",
                         "POST login/end",
                         "POST login/exchange",
+                        "POST login/join",
+                        "POST login/join/settings",
                         "GET login/providers");
         assertThat(routes("hush-space"))
                 .filteredOn(route -> !ApiCall.isPublic(route))
@@ -277,6 +281,7 @@ class ApiTest {
     @Test
     void every_command_is_refused_without_a_login_and_shows_no_names_without_grants() throws IOException {
         Files.writeString(cluster.home().resolve("file.yaml"), "name: x");
+        commands.done("cert init --data " + cluster.home().resolve("pki"));
         Terminal annas = new Terminal(Components.ALL);
         annas.set(PasswordSource.TOKEN, anna);
 

@@ -40,6 +40,14 @@ public interface Remote {
     /** Stores the login for this cluster, or deletes the stored one. */
     void saveLogin(Optional<SavedLogin> login);
 
+    /**
+     * Creates a context for a cluster with TLS, and uses it from now on. The user must confirm a CA that this context did not have.
+     *
+     * @param nodes hosts, with or without their client ports, separated by commas
+     * @param fingerprint of the CA, instead of the confirmation
+     */
+    void addContext(String nodes, Optional<String> fingerprint);
+
     /** Returns a client of a reachable node that sends neither a password nor a token. */
     ApiClient anonymous();
 

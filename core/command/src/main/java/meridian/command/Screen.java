@@ -57,6 +57,12 @@ public record Screen(PrintWriter out, PrintWriter err, String command, Optional<
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
+    /** Asks a question on the terminal. Without one the answer is no. */
+    public boolean confirm(String question) {
+        Optional<String> answer = terminal().map(console -> console.readLine("%s [y/N] ", question));
+        return answer.isPresent() && answer.get().strip().matches("(?i)y(es)?");
+    }
+
     public void json(Object value) {
         print(Json.tree(value).toPrettyString());
     }

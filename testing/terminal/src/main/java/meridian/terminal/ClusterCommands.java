@@ -46,6 +46,12 @@ public final class ClusterCommands {
         this.home = home;
     }
 
+    /** Sets an environment variable for the next commands. */
+    public ClusterCommands with(String variable, String value) {
+        terminal.set(variable, value);
+        return this;
+    }
+
     /** Runs a command that must succeed, and returns its standard output. Only a request that was not applied is retried. */
     public String done(String line) {
         return pipe(PASSWORD, words(line));

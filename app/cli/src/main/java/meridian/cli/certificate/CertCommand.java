@@ -1,7 +1,11 @@
 package meridian.cli.certificate;
 
+import java.nio.file.Path;
 import java.util.List;
 import meridian.cli.local.LocalCommand;
+import meridian.command.ClusterConnection;
+import meridian.command.RemoteCommand;
+import meridian.node.pki.PkiApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -84,6 +88,27 @@ public final class CertCommand {
         public void run() {
             Certificates.in(cluster.folder(), disk).renew().forEach(file -> screen.print("Renewed " + file));
             screen.print("Copy them to the nodes and clients that use them. The nodes need no restart.");
+        }
+    }
+
+    @Command(
+            description =
+                    "Stores the CAs with their keys in the cluster, so that the nodes renew their own certificates.",
+            footer = {
+                "",
+                "A cluster from `meridian init` does that already.",
+                "",
+                "Examples:",
+                "  meridian cert adopt pki"
+            })
+    public static final class Adopt extends RemoteCommand {
+        @Parameters(paramLabel = "DIR", description = "The --data folder of `cert init`.")
+        private Path pki = Path.of("");
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            PkiApi.ADOPT.send(cluster, Certificates.in(pki, disk).authorities().pem());
+            screen.print("The nodes renew their certificates from now on. `meridian doctor` names those that cannot.");
         }
     }
 

@@ -49,7 +49,7 @@ final class Invitation implements AutoCloseable {
     private final Function<PublicKey, JsonNode> admission;
     private final SSLContext tls;
     private final ServerSocket listener;
-    private final JoinToken token;
+    private final InvitationToken token;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean valid = new AtomicBoolean(true);
     private final CompletableFuture<InetAddress> outcome = new CompletableFuture<>();
@@ -69,13 +69,13 @@ final class Invitation implements AutoCloseable {
         } catch (IOException | GeneralSecurityException e) {
             throw new Failure("Cannot listen on port " + address.port() + " (--address): " + e.getMessage(), e);
         }
-        token = new JoinToken(
+        token = new InvitationToken(
                 new Address(address.host(), listener.getLocalPort()),
-                JoinToken.pinOf(identity.certificate()),
-                Bytes.wrap(Machine.randomness().nextBytes(JoinToken.SECRET_BYTES)));
+                InvitationToken.pinOf(identity.certificate()),
+                Bytes.wrap(Machine.randomness().nextBytes(InvitationToken.SECRET_BYTES)));
     }
 
-    JoinToken token() {
+    InvitationToken token() {
         return token;
     }
 
@@ -135,7 +135,7 @@ final class Invitation implements AutoCloseable {
 
     private void respond(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        if (!MessageDigest.isEqual(token.secret().array(), in.readNBytes(JoinToken.SECRET_BYTES))) {
+        if (!MessageDigest.isEqual(token.secret().array(), in.readNBytes(InvitationToken.SECRET_BYTES))) {
             send(socket, Json.object().put(ERROR, "The token is wrong."));
             return;
         }

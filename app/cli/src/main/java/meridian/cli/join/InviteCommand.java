@@ -11,6 +11,7 @@ import java.security.PublicKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.base.Formats;
 import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Certificates;
 import meridian.cli.local.Installation;
@@ -26,8 +28,12 @@ import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
+import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.NodeConfig;
+import meridian.node.pki.FirstStart;
+import meridian.node.pki.JoinToken;
+import meridian.node.pki.PkiApi;
 import meridian.server.Json;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
@@ -36,28 +42,36 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        description = "Prints a single-use token for `meridian join`, and waits for the new node.",
+        description = "Prints a token for `meridian join`.",
         footer = {
             "",
-            "Run it where the CA's key is. Stopping it revokes the token.",
+            "Until it expires, whoever has the token can join machines, and so read all data.",
+            "",
+            "A cluster that was not set up by `meridian init` needs ID and --pki. The token then works once, and the command waits for",
+            "the new node. Stopping it revokes that token.",
             "",
             "Examples:",
+            "  meridian member invite",
+            "  meridian member invite --revoke",
             "  meridian member invite n4 --pki pki --hosts 10.0.0.4 --region us --zone us-1"
         })
 public final class InviteCommand extends ClusterCommand implements Callable<Integer> {
     private static final int PORT = 2382;
 
-    @Parameters(paramLabel = "ID", description = "The new node's id.")
+    @Parameters(arity = "0..1", paramLabel = "ID", description = "With --pki: the new node's id.")
     private String id = "";
 
-    @Option(names = "--pki", required = true, paramLabel = "DIR", description = "The --data folder of `cert init`.")
-    private Path pki = Path.of("");
+    @Option(names = "--revoke", description = "Revoke all tokens instead.")
+    private boolean revokes;
+
+    @Option(names = "--pki", paramLabel = "DIR", description = "The --data folder of `cert init`.")
+    private @Nullable Path pki;
 
     @Option(
             names = "--template",
             paramLabel = "FILE",
             description = "An existing node's configuration (default: ${DEFAULT-VALUE}).")
-    private Path templateFile = JoinCommand.CONFIG_DEFAULT;
+    private Path templateFile = SetUpCommand.CONFIG_DEFAULT;
 
     @Option(
             names = "--hosts",
@@ -81,16 +95,54 @@ public final class InviteCommand extends ClusterCommand implements Callable<Inte
             description = "Where it reaches this command (default: this machine's name, port " + PORT + ").")
     private @Nullable String address;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "The token's lifetime (default: ${DEFAULT-VALUE}).")
-    private String ttl = "15m";
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "The token's lifetime (default: 24h, or 15m with --pki).")
+    private @Nullable String ttl;
 
     private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Duration timeToLive = DurationConverter.parse(ttl)
-                .orElseThrow(() -> new Failure("--ttl: '" + ttl + "' is not a duration such as 15m."));
-        Certificates certificates = Certificates.in(pki, disk);
+        if (pki != null && !id.isEmpty() && !revokes) {
+            serveInvitation(Certificates.in(pki, disk), Objects.requireNonNullElse(ttl, "15m"));
+        } else if (pki != null
+                || !id.isEmpty()
+                || !hosts.isEmpty()
+                || region.isPresent()
+                || zone.isPresent()
+                || address != null) {
+            throw new Failure(
+                    "Give ID and --pki together, or neither. Without them, `meridian join` takes the options for the new node.");
+        } else if (revokes) {
+            remote.with(PkiApi.REVOKE::send);
+            screen.print("Revoked all join tokens.");
+        } else {
+            Duration life = ttl == null ? FirstStart.TOKEN_LIFE : parse(ttl);
+            String token = remote.with(cluster -> PkiApi.INVITE.send(cluster, new PkiApi.NewToken(life.toSeconds())));
+            print(JoinToken.parse(token).orElseThrow(), life, screen);
+        }
+        return ExitCode.OK;
+    }
+
+    /** Only the command that joins goes to standard output, so that a script can run it. */
+    static void print(JoinToken token, Duration life, Screen screen) {
+        screen.remark("To log in from your own computer:");
+        screen.remark("meridian login " + token.node() + " --fingerprint=" + token.fingerprint());
+        screen.remark("");
+        screen.remark("To add a machine within " + Formats.duration(life.toMillis())
+                + ", install the package there, and run this with its --region:");
+        screen.print("meridian join " + token.text());
+    }
+
+    private static Duration parse(String time) {
+        return DurationConverter.parse(time)
+                .orElseThrow(() -> new Failure("--ttl: '" + time + "' is not a duration such as 15m."));
+    }
+
+    private void serveInvitation(Certificates certificates, String time) throws IOException, InterruptedException {
+        Duration timeToLive = parse(time);
         Function<PublicKey, byte[]> signer = certificates.nodeSigner(id, hosts);
         Map<String, String> authorities = Stream.of(certificates.nodesAuthority(), certificates.clientsAuthority())
                 .collect(Collectors.toMap(file -> String.valueOf(file.getFileName()), this::read));
@@ -117,12 +169,11 @@ public final class InviteCommand extends ClusterCommand implements Callable<Inte
         };
         try (Invitation invitation = new Invitation(ownAddress(), yaml, admission)) {
             screen.remark("Inviting %s to region %s, zone %s. Run this on %s within %s:"
-                    .formatted(id, node.region(), node.zone(), node.host(), ttl));
+                    .formatted(id, node.region(), node.zone(), node.host(), time));
             screen.print("meridian join " + invitation.token().encode());
             screen.remark("Sent the certificate to "
                     + invitation.serve(timeToLive).getHostAddress() + ". " + id + " joins when it starts.");
         }
-        return ExitCode.OK;
     }
 
     private NodeConfig template(Certificates certificates) {

@@ -21,7 +21,7 @@ import meridian.command.Failure;
 import meridian.server.Json;
 
 /** The requests to an {@link Invitation}. */
-record JoinClient(JoinToken token) {
+record JoinClient(InvitationToken token) {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
     /** Does not use up the token. */
@@ -75,7 +75,7 @@ record JoinClient(JoinToken token) {
     private record PinnedServer(Bytes pin) implements X509TrustManager {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            if (!JoinToken.pinOf(chain[0]).equals(pin)) {
+            if (!InvitationToken.pinOf(chain[0]).equals(pin)) {
                 throw new CertificateException("this server did not create the token");
             }
         }

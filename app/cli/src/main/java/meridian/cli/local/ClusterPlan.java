@@ -21,7 +21,7 @@ public final class ClusterPlan {
 
     static final int NODES_DEFAULT = 3;
     static final int NODES_MAX = 9;
-    static final int BASE_PORT_DEFAULT = 2379;
+    public static final int BASE_PORT_DEFAULT = 2379;
     private static final int BASE_PORT_MAX = 65_000;
     private static final String REGION_DEFAULT = "local";
 

@@ -3,9 +3,13 @@ package meridian.cli.local;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.base.Address;
 import meridian.base.Machine;
+import meridian.cli.Contexts;
 import meridian.command.CommandContext;
+import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.component.Component;
 
@@ -50,6 +54,11 @@ public record Installation(Path home, Path build, Path data, String endpoint, Li
     /** The context that the CLI gives to its own commands. */
     public interface Context extends CommandContext {
         Installation installation();
+
+        Contexts contexts();
+
+        /** Returns a connection to this node, whatever the user's context and variables say. */
+        Remote remote(Address node, Optional<Remote.ClientTls> tls);
     }
 
     /** Returns the installation in which one of the CLI's own commands runs. */

@@ -40,7 +40,8 @@ class InvitationTest {
         return issued.join();
     });
 
-    private final JoinToken token = JoinToken.parse(invitation.token().encode());
+    private final InvitationToken token =
+            InvitationToken.parse(invitation.token().encode());
     private final JoinClient client = new JoinClient(token);
 
     private static <T> FutureTask<T> start(Callable<T> work) {
@@ -71,7 +72,7 @@ class InvitationTest {
     void a_wrong_secret_gets_nothing_and_leaves_the_token_valid() {
         var _ = serve();
         JoinClient wrong = new JoinClient(
-                new JoinToken(token.address(), token.pin(), Bytes.wrap(new byte[JoinToken.SECRET_BYTES])));
+                new InvitationToken(token.address(), token.pin(), Bytes.wrap(new byte[InvitationToken.SECRET_BYTES])));
         assertThatThrownBy(wrong::configuration).hasMessage("The token is wrong.");
         assertThatThrownBy(() -> wrong.redeem(KEY)).hasMessage("The token is wrong.");
         assertThat(client.configuration()).isEqualTo("settings");
@@ -80,8 +81,9 @@ class InvitationTest {
     @Test
     void a_server_with_another_key_does_not_get_the_request() {
         var _ = serve();
-        Bytes other = JoinToken.pinOf(Authority.create("meridian invitation").certificate());
-        JoinClient misdirected = new JoinClient(new JoinToken(token.address(), other, token.secret()));
+        Bytes other =
+                InvitationToken.pinOf(Authority.create("meridian invitation").certificate());
+        JoinClient misdirected = new JoinClient(new InvitationToken(token.address(), other, token.secret()));
         assertThatThrownBy(() -> misdirected.redeem(KEY)).hasMessageContaining("did not create the token");
         assertThat(client.configuration()).isEqualTo("settings");
     }
@@ -136,7 +138,7 @@ class InvitationTest {
 
     @Test
     void a_truncated_token_is_refused() {
-        assertThatThrownBy(() -> JoinToken.parse(token.encode().replaceFirst(".$", "")))
+        assertThatThrownBy(() -> InvitationToken.parse(token.encode().replaceFirst(".$", "")))
                 .hasMessageContaining("not a join token");
     }
 }

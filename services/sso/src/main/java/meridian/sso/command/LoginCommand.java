@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.access.Access;
+import meridian.access.ApiToken;
+import meridian.api.TokenApi;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.command.ApiCall;
@@ -30,12 +33,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        description = "Logs in through an identity provider.",
+        description = "Logs in with a password, or through an identity provider.",
         footer = {
             "",
-            "Later commands for the same cluster use this login.",
+            "Later commands for the same cluster use this login. With a host, that cluster becomes the current context.",
+            "The password is asked for with --user, or for root if the cluster has no identity provider.",
             "",
             "Examples:",
+            "  meridian login n1.example.org",
+            "  meridian login n1.example.org,n2.example.org --user anna",
             "  meridian login",
             "  meridian login company --device",
             "  meridian login --github-actions",
@@ -47,7 +53,20 @@ final class LoginCommand extends ClusterCommand implements Runnable {
     /** RFC 8628 prescribes this step. */
     private static final int SLOW_DOWN_SECONDS = 5;
 
-    @Parameters(arity = "0..1", paramLabel = "PROVIDER", description = "The provider, if there are several.")
+    private static final Duration PASSWORD_LOGIN_LIFE = Duration.ofDays(30);
+
+    @Parameters(
+            arity = "0..2",
+            paramLabel = "HOST|PROVIDER",
+            description = "A node, with a dot or a port in its name; and the provider, if there are several.")
+    private List<String> targets = List.of();
+
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "TEXT",
+            description = "That of the cluster's CA, instead of confirming it.")
+    private @Nullable String fingerprint;
+
     private @Nullable String provider;
 
     @Option(names = "--browser", description = "Use a browser on this machine (default if it has a desktop).")
@@ -84,14 +103,50 @@ final class LoginCommand extends ClusterCommand implements Runnable {
         if (Collections.frequency(List.of(browser, device, githubActions, tokenFile != null), true) > 1) {
             throw new Failure("Choose one of --browser, --device, --token-file and --github-actions.");
         }
+        for (String target : targets) {
+            if (target.contains(".") || target.contains(":")) {
+                remote.addContext(target, Optional.ofNullable(fingerprint));
+            } else {
+                provider = target;
+            }
+        }
         Optional<SavedLogin> previous = remote.savedLogin();
-        SavedLogin login = logIn();
+        SavedLogin login = usesPassword() ? withPassword(previous) : logIn();
         remote.saveLogin(Optional.of(login));
         // A later logout could not end what came from the previous session.
         previous.ifPresent(saved -> LogoutCommand.end(remote, saved));
         screen.remark("Logged in as " + login.user() + " until " + SsoCommands.time(login.endsMillis()) + ".");
         if (remote.activeLogin().isEmpty() && context.passwords().token().isPresent()) {
             screen.remark("Commands use " + PasswordSource.TOKEN + " instead, until you unset it.");
+        }
+    }
+
+    private boolean usesPassword() {
+        if (browser || device || githubActions || tokenFile != null || provider != null) {
+            return false;
+        }
+        return remote.user().isPresent() || send(SsoApi.PROVIDERS, new ApiCall.None()).length == 0;
+    }
+
+    private SavedLogin withPassword(Optional<SavedLogin> previous) {
+        String user = remote.user().orElse(Access.ROOT);
+        String password = remote.password(user);
+        // A login that has ended would make the request fail.
+        remote.saveLogin(Optional.empty());
+        try {
+            ApiToken.Issued issued = remote.with(cluster -> {
+                String token = cluster.logIn(user, password)
+                        .orElseThrow(() -> new Failure("Access control is off, so commands need no login."));
+                return TokenApi.create(cluster.with(token), user, "meridian login", PASSWORD_LOGIN_LIFE);
+            });
+            return new SavedLogin(
+                    user,
+                    issued.secret(),
+                    issued.token().expiresMillis(),
+                    false,
+                    issued.token().id());
+        } finally {
+            remote.saveLogin(previous);
         }
     }
 
@@ -123,8 +178,7 @@ final class LoginCommand extends ClusterCommand implements Runnable {
     private String chooseProvider() {
         List<String> all = List.of(send(SsoApi.PROVIDERS, new ApiCall.None()));
         if (all.isEmpty()) {
-            throw new Failure(
-                    "The cluster has no identity provider for people. A local user gives --user to each command.");
+            throw new Failure("The cluster has no identity provider for people. Log in with --user and a password.");
         }
         if (provider == null ? all.size() > 1 : !all.contains(provider)) {
             throw new Failure("Name one of the providers: " + String.join(", ", all) + ".");

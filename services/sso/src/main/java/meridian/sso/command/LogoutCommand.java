@@ -1,9 +1,12 @@
 package meridian.sso.command;
 
 import java.util.Optional;
+import meridian.api.TokenApi;
+import meridian.command.ApiFailure;
 import meridian.command.ClusterCommand;
 import meridian.command.Remote;
 import meridian.command.SavedLogin;
+import meridian.server.Refusal;
 import meridian.sso.SsoApi;
 import picocli.CommandLine.Command;
 
@@ -16,7 +19,7 @@ final class LogoutCommand extends ClusterCommand implements Runnable {
         Optional<SavedLogin> login = remote.savedLogin();
         login.ifPresent(saved -> end(remote, saved));
         remote.saveLogin(Optional.empty());
-        screen.remark(login.map(saved -> saved.isSession()
+        screen.remark(login.map(saved -> saved.isSession() || saved.tokenId() != null
                         ? "Logged out " + saved.user() + "."
                         : "Deleted the saved token. Other instances of the workload may have the same, so it stays valid until "
                                 + SsoCommands.time(saved.endsMillis()) + ".")
@@ -27,6 +30,14 @@ final class LogoutCommand extends ClusterCommand implements Runnable {
     static void end(Remote remote, SavedLogin login) {
         if (login.isSession()) {
             SsoApi.LOGOUT.send(remote.anonymous(), new SsoApi.Logout(login.token()), LoginCommand.TIMEOUT);
+        } else if (login.tokenId() != null) {
+            try {
+                TokenApi.DELETE.send(remote.anonymous().with(login.token()), login.tokenId(), LoginCommand.TIMEOUT);
+            } catch (ApiFailure e) {
+                if (!e.is(Refusal.Code.UNAUTHENTICATED)) {
+                    throw e;
+                }
+            }
         }
     }
 }

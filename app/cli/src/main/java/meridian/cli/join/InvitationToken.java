@@ -14,17 +14,17 @@ import meridian.command.Failure;
  *
  * @param pin the hash of the server's public key
  */
-record JoinToken(Address address, Bytes pin, Bytes secret) {
+record InvitationToken(Address address, Bytes pin, Bytes secret) {
     static final int SECRET_BYTES = 32;
     private static final Pattern FORMAT = Pattern.compile("(\\S+:\\d{1,5})/([\\w-]{43})\\.([\\w-]{43})");
 
-    static JoinToken parse(String text) {
+    static InvitationToken parse(String text) {
         Matcher parts = FORMAT.matcher(text);
         if (!parts.matches()) {
             throw new Failure("This is not a join token. Copy all of it from the output of ./meridian member invite.");
         }
         Base64.Decoder base64 = Base64.getUrlDecoder();
-        return new JoinToken(
+        return new InvitationToken(
                 Address.parse(parts.group(1)),
                 Bytes.wrap(base64.decode(parts.group(2))),
                 Bytes.wrap(base64.decode(parts.group(3))));

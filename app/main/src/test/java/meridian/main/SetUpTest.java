@@ -1,0 +1,316 @@
+package meridian.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.backup.BackupComponent;
+import meridian.base.Bytes;
+import meridian.base.Machine;
+import meridian.cli.certificate.Certificates;
+import meridian.command.PasswordSource;
+import meridian.component.Component;
+import meridian.node.pki.Authorities;
+import meridian.node.pki.Authority;
+import meridian.node.pki.FirstStart;
+import meridian.node.pki.JoinToken;
+import meridian.node.pki.KeyFolder;
+import meridian.server.Json;
+import meridian.sso.SsoComponent;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
+import meridian.testkit.FreePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code init}, {@code join} and {@code login}. Each machine is a folder and a loopback address; the stage {@code set-up} has real ones. */
+@Tag("node")
+@Timeout(180)
+class SetUpTest {
+    private static final List<Component<?>> COMPONENTS = Stream.concat(
+                    ClusterCommands.REQUIRED.stream(), Stream.of(new SsoComponent(), new BackupComponent()))
+            .toList();
+
+    private final int port = FreePorts.take(3);
+    private final Deque<TestCluster> started = new ArrayDeque<>();
+
+    @TempDir
+    private Path folder;
+
+    private Host first;
+    private String token = "";
+
+    private final class Host {
+        final String id;
+        final String address;
+        final Path home;
+        final Path file;
+        final Path keys;
+        final ClusterCommands root;
+
+        Host(int number) throws IOException {
+            id = "n" + number;
+            address = "127.0.0." + number;
+            home = folder.resolve(id);
+            file = Files.createDirectories(home.resolve("data")).resolve("meridian.yaml");
+            keys = file.resolveSibling("keys");
+            root = new ClusterCommands(home, COMPONENTS)
+                    .with("HOME", home.toString())
+                    .with(PasswordSource.NEW, "secret");
+            Files.writeString(file, """
+                    node: {data: state}
+                    peer: {listen: "%1$s:%2$d"}
+                    client: {listen: "%1$s:%3$d"}
+                    metrics: {listen: "%1$s:%4$d"}
+                    backup: {to: {url: "%5$s"}, every: 0s}
+                    """.formatted(address, port + 1, port, port + 2, folder.resolve("backups")));
+        }
+
+        String options() {
+            return " --id %s --host %s --config %s".formatted(id, address, file);
+        }
+
+        TestCluster start() {
+            started.push(TestCluster.open(home, COMPONENTS));
+            return started.element();
+        }
+
+        X509Certificate certificate(String name) {
+            try {
+                return Authority.parse(Files.readAllBytes(keys.resolve(name)));
+            } catch (IOException | GeneralSecurityException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    @BeforeEach
+    void createFirstMachine() throws IOException {
+        first = new Host(1);
+    }
+
+    private TestCluster init() {
+        token = tokenIn(first.root.done("init --region eu" + first.options()));
+        return first.start();
+    }
+
+    private static String tokenIn(String output) {
+        return output.substring(output.indexOf("meridian join ") + "meridian join ".length())
+                .strip();
+    }
+
+    private TestCluster join(Host host) {
+        host.root.pipe(token + "\n", ("join - --region us" + host.options()).split(" ", -1));
+        TestCluster node = host.start();
+        first.root.until("member list", host.id + " .* voter");
+        return node;
+    }
+
+    private ClusterCommands laptop() {
+        Path home = folder.resolve("laptop");
+        return new ClusterCommands(home, COMPONENTS).with("HOME", home.toString());
+    }
+
+    private String login() {
+        return "login 127.0.0.1:" + port + " --fingerprint="
+                + JoinToken.parse(token).orElseThrow().fingerprint();
+    }
+
+    @AfterEach
+    void stop() {
+        started.forEach(TestCluster::close);
+    }
+
+    @Test
+    void a_new_cluster_needs_a_login_and_is_encrypted() throws IOException {
+        TestCluster node = init();
+        first.root.done("kv put card 4111-1111");
+        ClusterCommands laptop = laptop();
+
+        assertThat(laptop.fails("login 127.0.0.1:" + port)).contains("Confirm it with --fingerprint");
+        assertThat(laptop.fails("login 127.0.0.1:" + port + " --fingerprint=other"))
+                .contains("another cluster");
+        laptop.done(login());
+        assertThat(laptop.done("kv get card")).contains("4111-1111");
+        laptop.done("logout");
+        assertThat(laptop.fails("kv get card")).contains("log in");
+        assertThat(first.root.done("token list")).doesNotContain("meridian login");
+
+        node.stop();
+        assertThat(node.filesContaining("4111-1111")).isEmpty();
+        assertThat(node.filesContaining("PRIVATE KEY"))
+                .map(Path::toString)
+                .containsExactlyInAnyOrder("data/keys/node.key", "data/keys/client-root.key");
+        assertThat(first.root.fails("init" + first.options())).contains("already configures n1");
+    }
+
+    @Test
+    void a_single_node_that_has_lost_its_data_does_not_start_an_open_cluster() throws IOException {
+        TestCluster node = init();
+        node.stop();
+        Machine.disk().delete(first.file.resolveSibling("state"));
+
+        assertThatThrownBy(node::start).hasMessageContaining("there is no other node to copy from");
+    }
+
+    @Test
+    void one_token_joins_several_machines_and_the_first_rejoins_after_losing_its_data() throws IOException {
+        TestCluster one = init();
+        first.root.done("kv put greeting hello");
+        first.root.done("backup now");
+        Host second = new Host(2);
+        TestCluster two = join(second);
+        TestCluster three = join(new Host(3));
+        assertThat(second.root.done("kv get greeting")).contains("hello");
+        assertThat(second.root.done("audit"))
+                .contains("Members/join")
+                .doesNotContain(token.substring(token.length() - 20));
+        Await.until(
+                "n1 has saved the members",
+                () -> Bytes.wrap(Machine.disk().read(first.keys.resolve("members.json")))
+                        .toUtf8()
+                        .contains("n3"));
+
+        List.of(one, two, three).forEach(TestCluster::stop);
+        Machine.disk().delete(first.file.resolveSibling("state"));
+        assertThat(first.root.fails("backup restore " + folder.resolve("backups") + " --config " + first.file))
+                .contains("init --recover");
+        // Nothing answers it at first, so without the saved members it would start a second cluster.
+        one.startInBackground(0);
+        Await.until("n1 has a new data folder", () -> Files.exists(first.file.resolveSibling("state/raft")));
+        two.startInBackground(0);
+        three.start();
+        one.start();
+
+        assertThat(first.root.done("kv get greeting")).contains("hello");
+    }
+
+    @Test
+    void a_join_needs_a_valid_token_and_a_free_name() throws IOException {
+        init();
+        Host second = new Host(2);
+        JoinToken valid = JoinToken.parse(token).orElseThrow();
+        String other = "x".repeat(43);
+
+        assertThat(second.root.fails(
+                        "join " + new JoinToken(valid.node(), valid.fingerprint(), other).text() + second.options()))
+                .contains("wrong, expired or revoked");
+        assertThat(second.root.fails(
+                        "join " + new JoinToken(valid.node(), other, valid.secret()).text() + second.options()))
+                .contains("another cluster");
+        assertThat(second.root.fails("join " + token + second.options().replace("--id n2", "--id n1")))
+                .contains("is a member already");
+        String brief = tokenIn(first.root.done("member invite --ttl 1s"));
+        Await.until(
+                "it expires",
+                () -> second.root
+                        .fails("join " + brief + second.options().replace("--id n2", "--id n1"))
+                        .contains("expired"));
+        first.root.done("member invite --revoke");
+        assertThat(second.root.fails("join " + token + second.options())).contains("wrong, expired or revoked");
+
+        first.root.done("user create anna");
+        ClusterCommands laptop = laptop();
+        laptop.done(login() + " --user anna");
+        assertThat(laptop.fails("member invite")).containsIgnoringCase("denied");
+        assertThat(second.keys).doesNotExist();
+        assertThat(first.root.done("member list")).doesNotContain("127.0.0.2");
+    }
+
+    @Test
+    void nodes_whose_certificates_have_expired_renew_them_without_a_leader() throws IOException {
+        token = tokenIn(first.root.done("init" + first.options()));
+        Authorities.Pem pem = Json.decode(
+                        Files.readAllBytes(first.keys.resolve(KeyFolder.FIRST_START)), FirstStart.class)
+                .authorities();
+        Authorities issuer = pem.parse();
+        TestCluster one = first.start();
+        Host second = new Host(2);
+        TestCluster two = join(second);
+        List.of(one, two).forEach(TestCluster::stop);
+        Instant longAgo = Authority.now().minus(Duration.ofDays(3 * 365));
+        for (Host host : List.of(first, second)) {
+            Files.write(
+                    host.keys.resolve("node.crt"),
+                    Authority.pem(issuer.nodes().renew(host.certificate("node.crt"), Authority.Purpose.NODE, longAgo)));
+            Files.write(
+                    host.keys.resolve("client-root.crt"),
+                    Authority.pem(issuer.clients()
+                            .renew(host.certificate("client-root.crt"), Authority.Purpose.CLIENT, longAgo)));
+        }
+        assertThat(second.root.fails("status")).contains("client-root.crt expired at");
+
+        one.startInBackground(0);
+        two.start();
+        one.start();
+
+        second.root.until("kv put greeting hello", "OK");
+    }
+
+    @Test
+    void the_recovery_file_and_a_backup_restore_the_cluster_on_an_empty_machine() throws IOException {
+        TestCluster lost = init();
+        first.root.done("kv put greeting hello");
+        first.root.done("backup now");
+        lost.stop();
+        Host fresh = new Host(2);
+
+        fresh.root.done(
+                "init --recover --recovery-file " + first.home.resolve("meridian-recovery.txt") + fresh.options());
+        fresh.root.done("backup restore " + folder.resolve("backups") + " --config " + fresh.file);
+        fresh.start();
+
+        assertThat(fresh.certificate("nodes-authority.crt")).isEqualTo(first.certificate("nodes-authority.crt"));
+        fresh.root.until("kv get greeting", "hello");
+        assertThat(fresh.root.done("member invite"))
+                .contains(JoinToken.parse(token).orElseThrow().fingerprint());
+    }
+
+    @Test
+    void a_cluster_with_certificates_from_a_folder_adopts_the_renewal() throws IOException, GeneralSecurityException {
+        Path home = folder.resolve("old");
+        ClusterCommands operator = new ClusterCommands(home, COMPONENTS);
+        operator.done("cert init --nodes n1");
+        operator.done("cert init --data " + folder.resolve("other"));
+        Certificates certificates = Certificates.in(home.resolve("data"), Machine.disk());
+        Path own = certificates.certificate("n1");
+        X509Certificate aging = certificates
+                .authorities()
+                .nodes()
+                .renew(
+                        Authority.parse(Files.readAllBytes(own)),
+                        Authority.Purpose.NODE,
+                        Authority.now().minus(Duration.ofDays(800)));
+        Files.write(own, Authority.pem(aging));
+        Files.writeString(home.resolve("data/n1.yaml"), """
+                node: {id: n1, data: n1}
+                peer: {listen: "127.0.0.1:%d", tls: {certificate: certs/n1.crt, key: certs/n1.key, authorities: certs/nodes-authority.crt}}
+                client: {listen: "127.0.0.1:%d", tls: {certificate: certs/n1.crt, key: certs/n1.key, authorities: certs/clients-authority.crt}}
+                metrics: {listen: "127.0.0.1:%d"}
+                """.formatted(port + 1, port, port + 2));
+        started.push(TestCluster.open(home, COMPONENTS));
+        assertThat(operator.run("status")).contains("more days");
+
+        assertThat(operator.fails("cert adopt " + folder.resolve("other"))).contains("CAs of another cluster");
+        operator.done("cert adopt " + home.resolve("data"));
+
+        operator.until("status", "renews its certificates");
+        assertThat(operator.run("status")).doesNotContain("more days");
+        assertThat(Authority.parse(Files.readAllBytes(own)).getNotAfter()).isAfter(aging.getNotAfter());
+    }
+}
