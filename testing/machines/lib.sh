@@ -111,8 +111,7 @@ follow() {
   "$PROJECT/.ci/guide" "$PROJECT/docs/guides/$1.md" "$2" | sed "${edit-}" | csplit -sz -f block - '/^# On /' '{*}'
   for block in block??; do
     case $(head -n 1 "$block") in
-      "# On n1") on n1 "$(<"$block")" ;;
-      "# On n4") on n4 "$(<"$block")" ;;
+      "# On n"[1-4]) on "$(sed -n '1s/# On //p' "$block")" "$(<"$block")" ;;
       "# On one machine after the other") for node in "${nodes[@]}"; do on "$node" "$(<"$block")"; done ;;
       "# On each machine")
         jobs=()
