@@ -50,6 +50,7 @@ public final class Api {
 
     private volatile Function<ResourceId, Optional<String>> applications = _ -> Optional.empty();
     private final List<DataFlow.Source> flows = new CopyOnWriteArrayList<>();
+    private volatile boolean isStarting;
     private volatile PortCheck ports = (_, _) -> Optional.empty();
     private volatile Optional<ResourceHandler<?, ?>> releases = Optional.empty();
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
@@ -247,7 +248,7 @@ public final class Api {
                     errorOf(refuseLogin(request, login.get())).response());
         }
         Callable<AdminResponse> call = () -> {
-            Object result = found.orElseThrow(Api::noRoute).handle(request, name, http);
+            Object result = found.orElseThrow(this::noRoute).handle(request, name, http);
             // A change has happened by now, so its response is not refused.
             return ResponseBody.of(result, http.method().equals("GET"));
         };
@@ -270,10 +271,18 @@ public final class Api {
                         Refusal.Code.UNAUTHENTICATED, "Log in: send a valid token in the header Authorization.");
     }
 
-    private static Refusal noRoute() {
+    /** While the node starts, an unknown endpoint may be one that a component has yet to add, so clients should try again. */
+    public void setStarting(boolean starting) {
+        isStarting = starting;
+    }
+
+    private Refusal noRoute() {
+        if (isStarting) {
+            return new Refusal(Refusal.Code.UNAVAILABLE, "The node is starting.");
+        }
         return new Refusal(
                 NOT_FOUND,
-                "This node has no such endpoint: see /api/v1/openapi.json for the methods and paths. If it is starting, or runs without the component for this, try another node.");
+                "This node has no such endpoint: see /api/v1/openapi.json for the methods and paths. If it runs without the component for this, try another node.");
     }
 
     /** Converts the exception of a handler. */

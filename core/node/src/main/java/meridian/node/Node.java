@@ -302,6 +302,7 @@ public final class Node implements AutoCloseable {
                 new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
                 status,
                 quarantine));
+        context.api().setStarting(true);
         context.api()
                 .forAllUsers()
                 .local(NodeReport.PORTS, (_, _) -> context.report().ports().toArray(NodeReport.Port[]::new));
@@ -328,6 +329,7 @@ public final class Node implements AutoCloseable {
                 ClusterApi.FINISH_UPGRADE,
                 (_, _) -> StoreReplies.await(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
                         .value());
+        context.api().setStarting(false);
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());
         NodeMetrics.bindComponents(metrics, this::statuses);

@@ -89,13 +89,11 @@ public final class ApplyCommand extends RemoteCommand {
                         screen,
                         true,
                         name -> context.passwords().environment().apply(name).filter(_ -> singleNode)));
-        ApplicationApi.Started started = send(
-                cluster,
-                ApplicationApi.APPLY,
-                new ApplicationApi.Apply(text, deleteData, overwrite, singleNode),
-                file.path());
-        if (new RunFollower(cluster, started, screen).follow(waiting)) {
-            screen.print("Application \"" + started.name() + "\" is up to date.");
+        ApplicationApi.Apply request = new ApplicationApi.Apply(text, deleteData, overwrite, singleNode);
+        RunFollower run =
+                new RunFollower(cluster, () -> send(cluster, ApplicationApi.APPLY, request, file.path()), screen);
+        if (run.follow(waiting)) {
+            screen.print("Application \"" + run.application() + "\" is up to date.");
         }
     }
 }

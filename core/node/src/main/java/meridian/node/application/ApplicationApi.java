@@ -51,6 +51,9 @@ public final class ApplicationApi {
             "Returns an application's user, unless it has permissions that the file does not show.",
             Account.class);
 
+    /** Begins the activity of a run whose node has stopped. */
+    static final String INTERRUPTED = "The run was interrupted on ";
+
     private ApplicationApi() {}
 
     /**
@@ -144,6 +147,10 @@ public final class ApplicationApi {
      * @param activity what the current step is waiting for, or why it has failed; at the end, the result
      */
     public record Run(String id, String node, State state, int done, int steps, String activity) {
+        boolean wasInterrupted() {
+            return state == State.FAILED && activity.startsWith(INTERRUPTED);
+        }
+
         Run with(State next, int nowDone, String nowActivity) {
             return new Run(id, node, next, nowDone, steps, nowActivity);
         }

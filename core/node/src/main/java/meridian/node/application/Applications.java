@@ -376,6 +376,10 @@ public final class Applications implements AutoCloseable {
                         .action
                         .apply(activity -> report(name, run.with(State.RUNNING, done, activity))));
             } catch (RuntimeException e) {
+                if (threads.isShutdown()) {
+                    // The node is stopping. Without a result, the run counts as interrupted.
+                    return Optional.empty();
+                }
                 Tasks.report(e);
                 save(
                         name,
@@ -433,8 +437,7 @@ public final class Applications implements AutoCloseable {
         node.state().catchUp();
         return stored.get()
                 .map(run -> run.state() == State.RUNNING && ended.contains(run.id())
-                        ? run.with(
-                                State.FAILED, run.done(), "The run was interrupted on " + run.node() + "." + CONTINUE)
+                        ? run.with(State.FAILED, run.done(), ApplicationApi.INTERRUPTED + run.node() + "." + CONTINUE)
                         : run)
                 .toArray(Run[]::new);
     }

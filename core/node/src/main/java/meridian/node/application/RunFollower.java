@@ -2,6 +2,7 @@ package meridian.node.application;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.command.ApiFailure;
 import meridian.command.ClusterConnection;
@@ -16,15 +17,25 @@ public final class RunFollower {
     /** A plan may wait for another run, and start components. */
     public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** A file that crashes its node must not be sent forever. */
+    private static final int ATTEMPTS_MAX = 3;
+
     private final ClusterConnection cluster;
-    private final ApplicationApi.Started started;
+    private final Supplier<ApplicationApi.Started> start;
     private final Screen screen;
+    private ApplicationApi.Started started;
     private int printed;
 
-    public RunFollower(ClusterConnection cluster, ApplicationApi.Started started, Screen screen) {
+    /** @param start begins the run now, and another one if a restart of the node interrupts that */
+    public RunFollower(ClusterConnection cluster, Supplier<ApplicationApi.Started> start, Screen screen) {
         this.cluster = cluster;
-        this.started = started;
+        this.start = start;
         this.screen = screen;
+        this.started = start.get();
+    }
+
+    public String application() {
+        return started.name();
     }
 
     /** Returns false if the user does not want to wait, and otherwise when the run has succeeded. */
@@ -34,16 +45,26 @@ public final class RunFollower {
                     + started.name());
             return false;
         }
-        ApplicationApi.Run end = waiting.follow(
-                this::poll,
-                run -> Optional.of(run.activity()).filter(_ -> run.state() == ApplicationApi.State.RUNNING),
-                TIMEOUT,
-                screen);
+        ApplicationApi.Run end = awaitEnd(waiting);
+        for (int attempt = 1; attempt < ATTEMPTS_MAX && end.wasInterrupted(); attempt++) {
+            screen.remark(Text.printable(end.node()) + " has stopped during the run. Continuing.");
+            started = Waiting.poll(start, screen);
+            printed = 0;
+            end = awaitEnd(waiting);
+        }
         if (end.state() == ApplicationApi.State.FAILED) {
             throw new Failure(Text.printableLines(end.activity() + output()));
         }
         end.activity().lines().map(Text::printable).forEach(screen::print);
         return true;
+    }
+
+    private ApplicationApi.Run awaitEnd(Waiting waiting) {
+        return waiting.follow(
+                this::poll,
+                run -> Optional.of(run.activity()).filter(_ -> run.state() == ApplicationApi.State.RUNNING),
+                TIMEOUT,
+                screen);
     }
 
     /** Returns the output that explains a failed release. The failure is reported even if that cannot be read. */

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.api.ResourceCommands;
 import meridian.api.TokenApi;
@@ -298,9 +299,9 @@ public final class AppCommands {
         @Override
         protected void run(ClusterConnection cluster) {
             confirmation.require("application \"" + name + "\" and its " + (keepData ? "secrets" : "data"));
-            ApplicationApi.Started started = ApplicationApi.DELETE.send(
+            Supplier<ApplicationApi.Started> start = () -> ApplicationApi.DELETE.send(
                     cluster.waiting(RunFollower.TIMEOUT), new ApplicationApi.Delete(name, keepData));
-            if (new RunFollower(cluster, started, screen).follow(waiting)) {
+            if (new RunFollower(cluster, start, screen).follow(waiting)) {
                 screen.print("Deleted application \"" + name + "\".");
             }
         }
