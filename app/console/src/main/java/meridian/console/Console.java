@@ -2,11 +2,14 @@ package meridian.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.component.AdminAuth;
+import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
@@ -15,6 +18,7 @@ import meridian.console.cluster.ClusterMonitor;
 import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.NodeDetails;
 import meridian.console.cluster.NodeQueries;
+import meridian.console.cluster.ProblemWebhook;
 import meridian.console.data.Certificates;
 import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
@@ -26,8 +30,10 @@ import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** The running console of one node. */
-record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> pagesByPath)
+record Console(
+        History history, ClusterMonitor watch, Optional<ProblemWebhook> webhook, Map<String, AdminHandler> pagesByPath)
         implements RunningComponent {
+    private static final Duration WEBHOOK_INTERVAL = Duration.ofSeconds(2);
 
     static Console start(ConsoleConfig config, NodeContext node) {
         Path folder = node.folder().resolve("console");
@@ -84,7 +90,20 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
         pages.put("GET /api/config", guard.forRoot(_ -> settings.show(questions)));
 
         addKeys(pages, node, guard);
-        return new Console(history, watch, Map.copyOf(pages));
+        Optional<ProblemWebhook> webhook = config.webhook()
+                .map(endpoint -> new ProblemWebhook(
+                        endpoint,
+                        config.webhookDelay(),
+                        declared,
+                        node.environment().disk()));
+        webhook.ifPresent(each -> node.jobs().every("webhook", WEBHOOK_INTERVAL, () -> each.report(watch.latest())));
+        return new Console(history, watch, webhook, Map.copyOf(pages));
+    }
+
+    /** The node adds the error of a webhook that keeps failing. */
+    @Override
+    public Optional<ComponentStatus> status() {
+        return webhook.map(_ -> new ComponentStatus(ComponentStatus.State.READY, "sends problems to a webhook"));
     }
 
     private static AdminResponse places(ConsoleConfig config) {
@@ -126,6 +145,7 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
 
     @Override
     public void close() {
+        webhook.ifPresent(ProblemWebhook::close);
         watch.close();
         history.close();
     }

@@ -3,6 +3,8 @@ package meridian.console;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
+import meridian.server.HttpEndpoint;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
@@ -14,11 +16,16 @@ import meridian.server.config.Kinds;
  * @param historyStep the metric sampling interval
  * @param places map coordinates by region name
  */
-public record ConsoleConfig(boolean enabled, Duration historyStep, Map<String, Place> places) {
+public record ConsoleConfig(
+        boolean enabled,
+        Duration historyStep,
+        Map<String, Place> places,
+        Optional<HttpEndpoint> webhook,
+        Duration webhookDelay) {
     public static final ConsoleConfig DEFAULT = Description.defaults(ConsoleConfig::read);
 
     static ConsoleConfig read(Fields fields) {
-        return new ConsoleConfig(
+        ConsoleConfig config = new ConsoleConfig(
                 fields.value(
                         "enabled",
                         Kinds.YES_OR_NO,
@@ -32,7 +39,18 @@ public record ConsoleConfig(boolean enabled, Duration historyStep, Map<String, P
                 fields.namedValues(
                         "places",
                         Kind.of("latitude and longitude such as 50.1, 8.7", "50.1, 8.7", Place::parse),
-                        "Map coordinates of regions. Names such as `eu`, `us-west-2` or `tokyo` are built in."));
+                        "Map coordinates of regions. Names such as `eu`, `us-west-2` or `tokyo` are built in."),
+                fields.optionalGroup(
+                        "webhook",
+                        HttpEndpoint::read,
+                        "Where the beginning and the end of each problem that `meridian doctor` shows are sent. Give it to all nodes."),
+                fields.value(
+                        "webhook-delay",
+                        Kinds.PERIOD,
+                        "1m",
+                        "How long a problem must last before it is sent, and be absent before its end is."));
+        fields.check(config.enabled || config.webhook.isEmpty(), "webhook", "webhook needs console.enabled");
+        return config;
     }
 
     /** In degrees north and east. */

@@ -613,7 +613,9 @@ class NodeConfigTest {
                                 new ConsoleConfig(
                                         false,
                                         Duration.ofSeconds(20),
-                                        Map.of("lab", new ConsoleConfig.Place(52.5, -13.4)))),
+                                        Map.of("lab", new ConsoleConfig.Place(52.5, -13.4)),
+                                        Optional.empty(),
+                                        Duration.ofMinutes(1))),
                         new NodeConfig.Store(
                                 new StorageConfig(32 << 20, 16 << 20, 8 << 20, 4),
                                 new StoreConfig(

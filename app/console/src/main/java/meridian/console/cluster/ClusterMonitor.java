@@ -83,6 +83,11 @@ public final class ClusterMonitor implements AutoCloseable {
                 : after(last.at(), TIMEOUT.plus(PAUSE_WATCHED));
     }
 
+    /** Returns the result of the last poll, and does not make the polls more frequent. */
+    public ClusterView latest() {
+        return view;
+    }
+
     /** Returns the cluster status from responses received after this call only, without cached data. */
     public ClusterView refresh() throws InterruptedException {
         ClusterView last = view;

@@ -1,15 +1,14 @@
 package meridian.telemetry.alert;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import meridian.component.NodeContext;
+import meridian.server.AlertMessage;
 import meridian.server.EndpointClient;
-import meridian.server.Json;
 import meridian.telemetry.spec.TelemetryConfig;
 
 /** Sends notifications. A webhook gets the format that Alertmanager sends to its own, and a field {@code text} for chat services. */
@@ -42,33 +41,19 @@ final class Notifier implements AutoCloseable {
             }
             return;
         }
-        String status = firing ? "firing" : "resolved";
-        ObjectNode alert = Json.object()
-                .put("startsAt", Instant.ofEpochMilli(state.startedMillis()).toString());
-        alert.putObject("labels")
-                .put("alertname", name)
-                .put("application", application)
-                .put("cluster", cluster);
-        alert.putObject("annotations").put("summary", state.summary());
-        if (!firing) {
-            alert.put(
-                    "endsAt",
-                    Instant.ofEpochMilli(Math.max(state.startedMillis(), state.sinceMillis()))
-                            .toString());
-        }
+        AlertMessage message = new AlertMessage(
+                Map.of("alertname", name, "application", application, "cluster", cluster),
+                state.summary(),
+                state.startedMillis(),
+                firing ? OptionalLong.empty() : OptionalLong.of(state.sinceMillis()));
         if (needsRepetition(receiver)) {
-            client.send("POST", "/api/v2/alerts", List.of(alert), TIMEOUT);
+            client.send("POST", "/api/v2/alerts", List.of(message.alert()), TIMEOUT);
         } else {
-            ObjectNode message = Json.object()
-                    .put("version", "4")
-                    .put("status", status)
-                    .put("receiver", receiver)
-                    .put("groupKey", application + "/" + name)
-                    .put("text", "[%s] %s of %s: %s".formatted(status, name, application, state.summary()));
-            message.set("commonLabels", alert.get("labels"));
-            message.set("commonAnnotations", alert.get("annotations"));
-            message.putArray("alerts").add(alert.put("status", status));
-            client.send("POST", "", message, TIMEOUT);
+            client.send(
+                    "POST",
+                    "",
+                    message.forWebhook(receiver, application + "/" + name, name + " of " + application),
+                    TIMEOUT);
         }
     }
 
