@@ -48,9 +48,10 @@ abstract class DatabaseCommand extends RemoteCommand {
                 + (endpoint.tls() ? "?sslmode=verify-full" : "");
     }
 
-    /** Returns the user whom the options, a login or a token name; empty if there is none. */
+    /** Returns the user whom the options, a login, a token or a certificate name; empty if there is none. */
     static Optional<String> user(ClusterConnection cluster, Remote remote) {
-        if (remote.user().isPresent() || remote.apiToken().isEmpty()) {
+        boolean hasCertificate = remote.tls().map(Remote.ClientTls::certificate).isPresent();
+        if (remote.user().isPresent() || (remote.apiToken().isEmpty() && !hasCertificate)) {
             return remote.user();
         }
         return Optional.of(Api.CURRENT_USER.send(cluster)).filter(user -> !user.isEmpty());
