@@ -146,8 +146,8 @@ class StreamsTest {
         int port = FreePorts.take(1);
         Thread command = Thread.startVirtualThread(() -> own.run("app forward shop web:3000 --port " + port));
         try {
-            assertThat(Await.await("it forwards", () -> Http.get(port, "/").body(), _ -> true))
-                    .isEqualTo("one");
+            Await.until("it listens", () -> own.out().contains("Forwarding"));
+            assertThat(Http.get(port, "/").body()).isEqualTo("one");
         } finally {
             command.interrupt();
             command.join();

@@ -114,6 +114,11 @@ public final class ClusterCommands {
         return terminal.err();
     }
 
+    /** Returns the standard output of the last command, which may still be running. */
+    public String out() {
+        return terminal.out();
+    }
+
     /** Creates the users root and anna, gives anna the role clerk with these grants, and enables access control. */
     public void enableAccessControl(String... grants) {
         List.of("user add root", "user add anna", "role add clerk", "user grant root root", "user grant anna clerk")
