@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +43,12 @@ record CertificateLife(Path file, Duration left) {
 
     private static Optional<NodeReport.Certificate> read(Path file, Disk disk) {
         try {
-            X509Certificate own =
-                    CertifiedKey.certificates(Bytes.wrap(disk.read(file))).getFirst();
+            List<X509Certificate> all = CertifiedKey.certificates(Bytes.wrap(disk.read(file)));
+            // A file of CAs may still have one that was replaced, so the one that lasts longest counts.
+            X509Certificate own = all.getFirst().getBasicConstraints() < 0
+                    ? all.getFirst()
+                    : Collections.max(
+                            all, Comparator.comparing(each -> each.getNotAfter().toInstant()));
             return Optional.of(new NodeReport.Certificate(
                     file.toString(),
                     own.getSubjectX500Principal().getName(),
