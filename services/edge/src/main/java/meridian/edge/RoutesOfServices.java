@@ -129,9 +129,11 @@ record RoutesOfServices(ApplicationRoutes routes, StoredGateway gateway, Gateway
                     .findFirst()
                     .map(each -> protocolOf(port) + "://" + each.listener().address());
         }
-        boolean isCertified = node.certificateOf(route.host()).isPresent();
+        // With edge.https, a host that gets no certificate stays on HTTP.
+        boolean staysOnHttp = routes.hosts().https().isPresent()
+                && node.certificateOf(route.host()).isEmpty();
         return gateway.listeners().stream()
-                .filter(each -> isCertified || !each.listener().usesAcme())
+                .filter(each -> !(staysOnHttp && each.listener().usesAcme()))
                 .filter(each -> each.protocol() == GatewayListenerConfig.Protocol.HTTP)
                 .map(GatewayListenerConfig::listener)
                 .max(Comparator.comparing(each -> each.tls().isPresent()))
