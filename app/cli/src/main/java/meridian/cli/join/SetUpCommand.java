@@ -43,7 +43,7 @@ import meridian.server.config.YamlText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What {@code init} and {@code join} share: they replace the node that the package has started with one for production. */
+/** The base class of {@code init} and {@code join}, which replace the node that the package has started with one for production. */
 abstract class SetUpCommand extends BaseCommand implements Callable<Integer> {
     static final Path CONFIG_DEFAULT = Path.of("/etc/meridian/meridian.yaml");
 
