@@ -103,6 +103,8 @@ class SpacesTest {
     @Test
     void a_space_survives_the_loss_of_its_home_and_its_leader_returns() {
         done(() -> put(store(US, "orders"), "home", "before"));
+        // If the leader is still on its way home, the write has returned before this replica has applied it.
+        assertThat(values(store(US, "orders"), "home")).containsExactly("before");
 
         cluster.cut(US);
         SpaceStatus status = awaitStatus(
