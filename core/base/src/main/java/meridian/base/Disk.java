@@ -160,4 +160,21 @@ public interface Disk {
         @Override
         void close();
     }
+
+    /**
+     * Replaces a file through an owner-only folder, so that no other user can open it before its permissions are set.
+     *
+     * @param finish gets the file before it has its name
+     */
+    default void replacePrivately(Path file, byte[] content, Consumer<Path> finish) {
+        Path staging = file.resolveSibling("." + file.getFileName() + ".new");
+        Path draft = staging.resolve("draft");
+        createPrivateFolder(staging);
+        replace(draft, content);
+        hide(draft);
+        finish.accept(draft);
+        rename(draft, file);
+        delete(staging);
+        forceFolder(file.resolveSibling(""));
+    }
 }

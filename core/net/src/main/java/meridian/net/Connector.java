@@ -26,6 +26,7 @@ final class Connector {
     private final Backoff backoff;
 
     private @Nullable Address address;
+    private @Nullable Address suggested;
     private volatile @Nullable Connection connection;
     private volatile boolean connectionRefused;
     private @Nullable OutboundHandshake dial;
@@ -75,6 +76,11 @@ final class Connector {
         }
     }
 
+    void suggest(Address whereTo) {
+        suggested = whereTo;
+        retryNow();
+    }
+
     /** There is something to send: from now on the link is kept connected. */
     void want() {
         wanted = true;
@@ -100,7 +106,9 @@ final class Connector {
     /** @param refused whether the connection was refused */
     void dialFailed(String reason, boolean refused) {
         dial = null;
-        connectionRefused = refused;
+        // The peer may run at its other address.
+        boolean triedSuggestion = suggested != null && !suggested.equals(address) && failures % 2 == 1;
+        connectionRefused = triedSuggestion ? connectionRefused && refused : refused;
         InboundHandshake offer = held;
         if (offer != null && offer.isOpen() && !isCut()) {
             held = null;
@@ -141,9 +149,9 @@ final class Connector {
     /** The connected process has answered a ping. If a rival had dialed before that was sent, both are running. */
     void ponged(long pingNanos) {
         if (rival != null && pingNanos - rivalPingNanos >= 0) {
-            link.reportError(
-                    Cause.UNWELCOME,
-                    Hello.DUPLICATE + "; the second one is at " + InboundHandshake.host(rival.channel()));
+            String host = InboundHandshake.host(rival.channel());
+            link.reportError(Cause.UNWELCOME, Hello.DUPLICATE + "; the second one is at " + host);
+            context.clones().put(link.peer(), new NettyTransport.Clone(link.peer(), host, pingNanos));
             refuseRival(Hello.DUPLICATE);
         }
     }
@@ -253,7 +261,7 @@ final class Connector {
     }
 
     private void dialIfIdle() {
-        Address target = address;
+        Address target = suggested != null && failures % 2 == 1 ? suggested : address;
         if (wanted && !retired && connection == null && dial == null && pause == null && target != null) {
             latestDial = context.dials().incrementAndGet();
             OutboundHandshake handshake = new OutboundHandshake(link, context, context.hello(link.peer(), latestDial));

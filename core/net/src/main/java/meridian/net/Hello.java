@@ -21,6 +21,9 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
     /** The refusal of a node whose clone or original is connected. The refused node recognizes it by this text. */
     static final String DUPLICATE = "two processes are running with the same node id";
 
+    /** The refusal of a node whose cluster has continued without it. It is recognized in the same way. */
+    static final String FENCED = "the cluster has continued without this node";
+
     /** "Meridian" in ASCII. Magic and version stay first in every version. */
     private static final long MAGIC = 0x4d65726964_69616eL;
 
@@ -72,6 +75,9 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
         }
         if (!to.equals(self)) {
             return Optional.of("node " + node + " looks for " + to + " at the address of " + self);
+        }
+        if (ClusterIds.precedes(clusterId, itsClusterId)) {
+            return Optional.of(FENCED);
         }
         if (clusterId != itsClusterId
                 && clusterId != Transport.NO_CLUSTER_ID

@@ -122,8 +122,10 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         try {
             Hello reported = Hello.decode(hello.payload());
             peer = reported;
-            Optional<String> rejection =
-                    context.rejectionFor(reported).or(() -> context.wire().misnamed(channel, reported.node()));
+            // A peer stops when it is told that it is fenced, so it believes that only after the authentication.
+            Optional<String> rejection = context.rejectionFor(reported)
+                    .filter(reason -> !reason.equals(Hello.FENCED))
+                    .or(() -> context.wire().misnamed(channel, reported.node()));
             if (rejection.isPresent()) {
                 throw new ProtocolViolation(rejection.get());
             }
@@ -166,6 +168,11 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
     }
 
     private void admit(Hello reported) {
+        if (context.rejectionFor(reported).equals(Optional.of(Hello.FENCED))) {
+            context.complaints().warn(Cause.UNWELCOME, host(channel), "it is the former member " + reported.node());
+            refuse(Hello.FENCED);
+            return;
+        }
         peers.offered(reported.node()).ifPresentOrElse(this::offer, () -> {
             throw new ProtocolViolation(
                     context.limits().peers().exceeded(context.limits().peersMax() + 1L));

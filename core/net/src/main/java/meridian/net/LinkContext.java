@@ -2,6 +2,7 @@ package meridian.net;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,7 +30,9 @@ record LinkContext(
         ConcurrentMap<NodeId, LinkShape> shapes,
         AtomicLong dials,
         List<Runnable> disconnectListeners,
-        List<Consumer<NodeId>> duplicateListeners) {
+        List<Consumer<NodeId>> duplicateListeners,
+        CompletableFuture<NodeId> fencedBy,
+        ConcurrentMap<NodeId, NettyTransport.Clone> clones) {
     LinkLimits limits() {
         return config.limits();
     }

@@ -41,6 +41,9 @@ public final class NettyTransport implements Transport {
     private final Channel listener;
     private final Address address;
 
+    /** A second process that has dialled under the id of a connected peer, and was refused at that time of the ticker. */
+    public record Clone(NodeId node, String host, long nanos) {}
+
     private NettyTransport(TransportConfig config, Ticker ticker, Randomness randomness, SocketSetup wire) {
         this.context = new LinkContext(
                 config,
@@ -55,7 +58,9 @@ public final class NettyTransport implements Transport {
                 new ConcurrentHashMap<>(),
                 new AtomicLong(),
                 new CopyOnWriteArrayList<>(),
-                new CopyOnWriteArrayList<>());
+                new CopyOnWriteArrayList<>(),
+                new CompletableFuture<>(),
+                new ConcurrentHashMap<>());
         this.peers = new Peers(context);
         this.listener = wire.listen(config.listen(), this::welcome);
         int port = ((InetSocketAddress) listener.localAddress()).getPort();
@@ -131,6 +136,21 @@ public final class NettyTransport implements Transport {
             throw new IllegalArgumentException("node " + peer + " cannot be its own peer");
         }
         peers.meet(peer, whereTo);
+    }
+
+    @Override
+    public void suggest(NodeId peer, Address whereTo) {
+        peers.find(peer).ifPresent(link -> link.run(() -> link.connector().suggest(whereTo)));
+    }
+
+    /** Completes with a peer that has refused this node, because the cluster has continued without it. */
+    public CompletableFuture<NodeId> fencedBy() {
+        return context.fencedBy().copy();
+    }
+
+    /** Returns the last clone of each peer that has had one. */
+    public List<Clone> clones() {
+        return List.copyOf(context.clones().values());
     }
 
     @Override

@@ -94,12 +94,14 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    /** The report of a duplicate stops this node, so it counts only if it is from the authenticated peer. */
+    /** Two reasons stop this node, so they count only if they are from the authenticated peer. */
     private void refused(Channel open, String reason) {
-        if (reason.equals(Hello.DUPLICATE)
-                && unproven().isEmpty()
-                && context.wire().misnamed(open, link.peer()).isEmpty()) {
-            context.duplicateListeners().forEach(listener -> listener.accept(link.peer()));
+        if (unproven().isEmpty() && context.wire().misnamed(open, link.peer()).isEmpty()) {
+            if (reason.equals(Hello.DUPLICATE)) {
+                context.duplicateListeners().forEach(listener -> listener.accept(link.peer()));
+            } else if (reason.equals(Hello.FENCED)) {
+                context.fencedBy().complete(link.peer());
+            }
         }
         fail("it refuses: " + reason);
     }

@@ -33,6 +33,9 @@ public interface Transport extends AutoCloseable {
     /** Registers a peer's address. A new address takes effect with the next connection. */
     void meet(NodeId peer, Address address);
 
+    /** Names a second address of a registered peer, to which it may have moved. The two are tried in turn. */
+    default void suggest(NodeId peer, Address address) {}
+
     /**
      * Closes the connection to a peer and fails its in-flight calls. Nothing can be sent to it until it is registered
      * again.
