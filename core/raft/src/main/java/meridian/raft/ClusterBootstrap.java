@@ -1,5 +1,7 @@
 package meridian.raft;
 
+import static java.util.stream.Collectors.joining;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +17,8 @@ import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.base.Randomness;
+import meridian.net.ClusterIds;
 import meridian.net.Transport;
 import meridian.raft.log.DamagedLog;
 import org.slf4j.Logger;
@@ -123,6 +127,8 @@ final class ClusterBootstrap {
         for (Member member : config.initial()) {
             if (!member.node().equals(transport.self())) {
                 transport.meet(member.node(), member.peer());
+                // The log's address replaces this one, but the configuration may be newer.
+                transport.suggest(member.node(), member.peer());
             }
         }
     }
@@ -141,6 +147,11 @@ final class ClusterBootstrap {
             clusterId = id;
             transport.setClusterId(id);
         }
+    }
+
+    /** Disconnects all other nodes that have data, for good. They stop when they next dial this one. */
+    void fenceOthers(Randomness randomness) {
+        adopt(ClusterIds.next(clusterId == Transport.NO_CLUSTER_ID ? clusterIdOf(members) : clusterId, randomness));
     }
 
     /** From now on reports that this node has data, and the group's members. */

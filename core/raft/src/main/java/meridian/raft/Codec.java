@@ -110,6 +110,7 @@ final class Codec {
             case MemberChange.Remove(NodeId node) -> out.u8(1).text(node.name());
             case MemberChange.Promote(NodeId node) -> out.u8(2).text(node.name());
             case MemberChange.Demote(NodeId node) -> out.u8(3).text(node.name());
+            case MemberChange.Update(Member member) -> member.write(out.u8(4));
         }
         return out.toArray();
     }
@@ -121,6 +122,7 @@ final class Codec {
             case 0 -> new MemberChange.Join(Member.read(in));
             case 1 -> new MemberChange.Remove(new NodeId(in.text()));
             case 3 -> new MemberChange.Demote(new NodeId(in.text()));
+            case 4 -> new MemberChange.Update(Member.read(in));
             default -> new MemberChange.Promote(new NodeId(in.text()));
         };
     }

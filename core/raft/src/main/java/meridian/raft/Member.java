@@ -44,6 +44,11 @@ public record Member(NodeId node, long incarnation, Address peer, String client,
         return node.equals(other.node) && incarnation == other.incarnation;
     }
 
+    /** Returns this member with the addresses of another. */
+    public Member at(Member other) {
+        return new Member(node, incarnation, other.peer, other.client, other.metrics, learner);
+    }
+
     public Member withVote() {
         return new Member(node, incarnation, peer, client, metrics, false);
     }

@@ -1,5 +1,7 @@
 package meridian.raft;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -170,14 +172,11 @@ final class Membership {
                 .setListenersInNewConf(peers(wanted, true))
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
-        return submit(() -> RatisPatches.setConfiguration(
-                        division,
-                        new SetConfigurationRequest(
-                                client,
-                                division.getId(),
-                                division.getMemberId().getGroupId(),
-                                CallId.getAndIncrement(),
-                                arguments)))
+        SetConfigurationRequest request = new SetConfigurationRequest(
+                client, division.getId(), division.getMemberId().getGroupId(), CallId.getAndIncrement(), arguments);
+        return submit(() -> change instanceof MemberChange.Update
+                        ? RatisPatches.setAddresses(division, request)
+                        : RatisPatches.setConfiguration(division, request))
                 .thenApply(outcome -> outcome.map(ignored -> members()));
     }
 
@@ -197,6 +196,8 @@ final class Membership {
             case MemberChange.Promote(NodeId node) -> promote(result, node);
             case MemberChange.Demote(NodeId node) ->
                 result.replaceAll(member -> member.node().equals(node) ? member.asLearner() : member);
+            case MemberChange.Update(Member moved) ->
+                result.replaceAll(member -> member.isSameAs(moved) ? member.at(moved) : member);
         }
         return result;
     }

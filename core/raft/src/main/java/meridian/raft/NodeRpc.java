@@ -114,6 +114,11 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
+    /** Accepts an append that this node has made itself. */
+    CompletableFuture<byte[]> appendLocally(AppendEntriesRequestProto request) {
+        return handleAppend(request.toByteArray());
+    }
+
     /** Completes when no received entry is waiting for the disk. */
     CompletableFuture<?> written() {
         return appends.written();

@@ -23,6 +23,7 @@ import meridian.base.NodeId;
 import meridian.base.OnDemandTimer;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
+import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.base.Urgency;
 import meridian.net.Transport;
@@ -401,6 +402,19 @@ public final class RatisReplicator implements Replicator {
     @Override
     public void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
         adapter.rebuild().from(source, transport, () -> closing || leader.isHere());
+    }
+
+    @Override
+    public void continueAlone(Randomness randomness) throws InterruptedException, ExecutionException {
+        for (Member other : membership.members()) {
+            if (!other.isSameAs(config.self())) {
+                bootstrap.fenceOthers(randomness);
+                ((NodeRpc) server.getServerRpc())
+                        .appendLocally(ForcedMembers.append(division, config.self(), other, machine.durable()))
+                        .get();
+                return;
+            }
+        }
     }
 
     /** Lets the voters' promises expire first, while writes continue. During the transfer writes would wait for that. */

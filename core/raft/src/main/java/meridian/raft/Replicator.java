@@ -9,6 +9,7 @@ import meridian.base.Bytes;
 import meridian.base.Durations;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.base.Randomness;
 import meridian.base.Urgency;
 
 /**
@@ -75,6 +76,14 @@ public interface Replicator extends AutoCloseable {
         throw new UnsupportedOperationException("this log has no snapshots");
     }
 
+    /**
+     * Makes this member the only one, without the consent of a majority. The entries that it lacks are lost. It blocks until the change
+     * is on the disk, and does nothing if this member is alone already. An election follows.
+     */
+    default void continueAlone(Randomness randomness) throws InterruptedException, ExecutionException {
+        throw new UnsupportedOperationException("this log cannot continue without a majority");
+    }
+
     @Override
     void close();
 
@@ -100,6 +109,9 @@ public interface Replicator extends AutoCloseable {
 
         /** Makes a voter other than the leader a learner.  */
         record Demote(NodeId node) implements MemberChange {}
+
+        /** Gives a member the addresses of this one, which is the same incarnation. */
+        record Update(Member member) implements MemberChange {}
     }
 
     /** This node's view of the group. {@code leader} is empty while no leader is known. */

@@ -5,10 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import meridian.access.Access;
+import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.base.Randomness;
+import meridian.base.Timestamp;
 import meridian.raft.Command;
+import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.store.apply.CatalogueRows;
@@ -18,6 +22,7 @@ import meridian.store.log.StoreCommand;
 import meridian.store.shard.ReplicaServer;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.StoreMachine;
+import meridian.store.state.View;
 
 /** Node-internal control of one of several stores. Not exposed to clients. */
 public final class GroupControl {
@@ -163,6 +168,30 @@ public final class GroupControl {
     /** Makes a voter a learner. It keeps its replica, and goes on serving. */
     public CompletableFuture<Reply<Store.Members>> demote(NodeId node) {
         return engine.members.change(new Replicator.MemberChange.Demote(node), engine.machine.unstarted());
+    }
+
+    /** Gives a member the addresses of another. All members must support {@code FeatureLevel.UPKEEP}. */
+    public CompletableFuture<Reply<Store.Members>> move(Member member, Member to) {
+        return engine.members.update(member.peer(), member.at(to), engine.machine.unstarted());
+    }
+
+    /** Takes back the permission to join at this address. A member that has joined there stays. */
+    public CompletableFuture<Reply<Store.Members>> forgetReservation(Address peer) {
+        return engine.members.forget(peer);
+    }
+
+    /** See {@link Replicator#continueAlone}. Returns whether this node leads the group alone by now. */
+    public boolean continueAlone(Randomness randomness) throws InterruptedException, ExecutionException {
+        engine.replicator.continueAlone(randomness);
+        Replicator.Status status = engine.replicator.status();
+        return status.role() == Role.LEADER && status.members().size() == 1;
+    }
+
+    /** Returns the time of the newest write that this node has applied, in Unix milliseconds; 0 if there is none. */
+    public long lastWriteMillis() {
+        try (View view = engine.machine.view()) {
+            return new Timestamp(view.revision()).unixMillis();
+        }
     }
 
     public int featureLevel() {

@@ -31,7 +31,7 @@ record MemberRequests(Replicator replicator, Submitter submitter) {
 
     /** Removes its reservation first, so that it cannot rejoin by itself. */
     CompletableFuture<Reply<Members>> remove(Address peer) {
-        return submit(new StoreCommand.ForgetMember(peer)).thenCompose(outcome -> {
+        return forget(peer).thenCompose(outcome -> {
             Optional<NodeId> started = replicator.status().members().stream()
                     .filter(member -> member.peer().equals(peer))
                     .map(Member::node)
@@ -40,6 +40,24 @@ record MemberRequests(Replicator replicator, Submitter submitter) {
                     ? change(new MemberChange.Remove(started.get()), left.unstarted())
                     : CompletableFuture.completedFuture(outcome);
         });
+    }
+
+    /** Changes a member's addresses, and then moves its reservation, so that it can still rejoin after losing its data. */
+    CompletableFuture<Reply<Members>> update(Address before, Member moved, List<UnstartedMember> added) {
+        Optional<UnstartedMember> reservation =
+                added.stream().filter(each -> each.peer().equals(before)).findFirst();
+        return change(new MemberChange.Update(moved), added).thenCompose(outcome -> {
+            if (!(outcome instanceof Reply.Done<Members>) || reservation.isEmpty() || before.equals(moved.peer())) {
+                return CompletableFuture.completedFuture(outcome);
+            }
+            return forget(before)
+                    .thenCompose(_ -> add(
+                            new UnstartedMember(moved.peer(), reservation.get().learner())));
+        });
+    }
+
+    CompletableFuture<Reply<Members>> forget(Address peer) {
+        return submit(new StoreCommand.ForgetMember(peer));
     }
 
     CompletableFuture<Reply<Members>> change(MemberChange change, List<UnstartedMember> unstarted) {

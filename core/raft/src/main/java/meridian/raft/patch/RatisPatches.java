@@ -126,6 +126,12 @@ public final class RatisPatches {
         return AdminRequests.submit(division, request);
     }
 
+    /** Starts a change of the members' addresses only, which Ratis would take for no change. */
+    public static CompletableFuture<RaftClientReply> setAddresses(
+            RaftServer.Division division, SetConfigurationRequest request) throws IOException {
+        return AdminRequests.setAddresses(division, request);
+    }
+
     /** Starts a leadership transfer on the caller's thread. */
     public static CompletableFuture<RaftClientReply> transferLeadership(
             RaftServer.Division division, TransferLeadershipRequest request) throws IOException {

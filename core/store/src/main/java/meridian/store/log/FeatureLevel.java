@@ -34,6 +34,9 @@ public final class FeatureLevel {
     /** Adds the owners and the extensions of databases, in the same release. */
     public static final int DATABASE_OWNERS = KAFKA_RECOVERY;
 
+    /** Adds changes of the members' addresses, and the rotation of the CAs, in the same release. */
+    public static final int UPKEEP = KAFKA_RECOVERY;
+
     /** The newest level that this version supports. */
     public static final int NEWEST = KAFKA_RECOVERY;
 
@@ -47,6 +50,7 @@ public final class FeatureLevel {
             case StoreCommand.Checksum _ -> CHECKSUMS;
             case StoreCommand.ChangeAccess(AccessChange.RenewToken _),
                     StoreCommand.ChangeAccess(AccessChange.SetExternalUser _) -> EXTERNAL_USERS;
+            case StoreCommand.ChangeAccess(AccessChange.ReplaceTokenKey _) -> UPKEEP;
             default -> UNSET;
         };
     }
