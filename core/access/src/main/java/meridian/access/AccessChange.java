@@ -16,6 +16,14 @@ public sealed interface AccessChange {
 
     record Disable() implements AccessChange {}
 
+    /** Ends all logins by password, and keeps whoever had the old key from forging one. API tokens stay valid. */
+    record ReplaceTokenKey(Bytes tokenKey) implements AccessChange {
+        @Override
+        public String toString() {
+            return "ReplaceTokenKey";
+        }
+    }
+
     /** @param hash empty for a user who cannot log in with a password */
     record AddUser(String name, String hash) implements AccessChange {
         @Override

@@ -36,6 +36,7 @@ public final class AccessCodec {
     private static final int REVOKE_OTHER_PERMISSION = 14;
     private static final int RENEW_TOKEN = 15;
     private static final int SET_EXTERNAL_USER = 16;
+    private static final int REPLACE_TOKEN_KEY = 17;
 
     /** The index of an action is its code. */
     private static final List<Permission.Action> ACTIONS = List.of(
@@ -74,6 +75,8 @@ public final class AccessCodec {
     public static void writeChange(ByteWriter writer, AccessChange change) {
         switch (change) {
             case AccessChange.Enable(Bytes tokenKey) -> writer.u8(ENABLE).bytes(tokenKey);
+            case AccessChange.ReplaceTokenKey(Bytes tokenKey) ->
+                writer.u8(REPLACE_TOKEN_KEY).bytes(tokenKey);
             case AccessChange.Disable() -> writer.u8(DISABLE);
             case AccessChange.AddUser(String name, String hash) ->
                 writer.u8(ADD_USER).text(name).text(hash);
@@ -116,6 +119,7 @@ public final class AccessCodec {
         int tag = reader.u8();
         return switch (tag) {
             case ENABLE -> new AccessChange.Enable(reader.bytes());
+            case REPLACE_TOKEN_KEY -> new AccessChange.ReplaceTokenKey(reader.bytes());
             case DISABLE -> new AccessChange.Disable();
             case ADD_USER -> new AccessChange.AddUser(reader.text(), reader.text());
             case DELETE_USER -> new AccessChange.DeleteUser(reader.text());

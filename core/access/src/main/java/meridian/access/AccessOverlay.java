@@ -42,6 +42,8 @@ public final class AccessOverlay {
     public Optional<AccessProblem> change(AccessChange change) {
         return switch (change) {
             case AccessChange.Enable(Bytes tokenKey) -> enable(tokenKey);
+            case AccessChange.ReplaceTokenKey(Bytes tokenKey) ->
+                now.enabled() ? done(now.switched(true, tokenKey)) : Optional.empty();
             case AccessChange.Disable() -> disable();
             case AccessChange.AddUser(String name, String hash) -> addUser(name, hash);
             case AccessChange.DeleteUser(String name) -> deleteUser(name);

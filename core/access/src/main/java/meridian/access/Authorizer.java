@@ -121,6 +121,7 @@ public final class Authorizer {
                 access.token(id).map(token -> viewUser(token.content().user())).orElseGet(this::admin);
             case AccessChange.Enable _,
                     AccessChange.Disable _,
+                    AccessChange.ReplaceTokenKey _,
                     AccessChange.AddUser _,
                     AccessChange.DeleteUser _,
                     AccessChange.ChangePassword _,

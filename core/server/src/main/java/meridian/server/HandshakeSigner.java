@@ -73,11 +73,13 @@ public final class HandshakeSigner {
     public TlsFiles share(String setting, TlsFiles files) {
         Path certificate = sandbox.readOnlyFile(setting + ".crt");
         Path authorities = sandbox.readOnlyFile(setting + ".authorities.crt");
+        Path revoked = sandbox.readOnlyFile(setting + ".authorities.crt.revoked");
         // The child gets a new certificate only when the node has its key.
-        ReloadedFiles<Boolean> reloaded = files.open(setting, disk, (identity, trusted) -> {
+        ReloadedFiles<Boolean> reloaded = files.open(setting, disk, (identity, trust) -> {
             keys.put(Bytes.wrap(identity.chain().getFirst().getPublicKey().getEncoded()), identity.key());
             disk.replace(certificate, pem(identity.chain()));
-            disk.replace(authorities, pem(trusted));
+            disk.replace(revoked, Trust.encode(trust.revoked()));
+            disk.replace(authorities, pem(trust.authorities()));
             return true;
         });
         sandbox.onEnd(reloaded::close);

@@ -11,6 +11,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -28,7 +29,7 @@ public final class JdkTls {
 
     /** A context that presents no certificate and trusts only the given ones. */
     public static SSLContext trusting(Collection<? extends Certificate> trusted) throws SSLException {
-        return create(new KeyManager[0], trusted);
+        return create(new KeyManager[0], trustManager(trusted));
     }
 
     /** Returns the certificates that this JVM trusts by default. */
@@ -39,15 +40,14 @@ public final class JdkTls {
     }
 
     /** A context that presents the identity's certificate and trusts only the given ones. */
-    public static SSLContext context(CertifiedKey identity, Collection<? extends Certificate> trusted)
-            throws SSLException {
+    public static SSLContext context(CertifiedKey identity, Trust trust) throws SSLException {
         if (identity.key() instanceof RemoteKey) {
-            return create(new KeyManager[] {new RemoteKey.ServerKeyManager(identity)}, trusted);
+            return create(new KeyManager[] {new RemoteKey.ServerKeyManager(identity)}, trust.manager());
         }
         try {
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(keyStore(identity), NO_PASSWORD);
-            return create(keys.getKeyManagers(), trusted);
+            return create(keys.getKeyManagers(), trust.manager());
         } catch (GeneralSecurityException e) {
             throw new SSLException(e.getMessage(), e);
         }
@@ -76,12 +76,20 @@ public final class JdkTls {
         }
     }
 
-    private static SSLContext create(KeyManager[] keys, Collection<? extends Certificate> trusted) throws SSLException {
+    static X509TrustManager trustManager(Collection<? extends Certificate> trusted) throws SSLException {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trustStore(trusted));
+            return (X509TrustManager) trust.getTrustManagers()[0];
+        } catch (GeneralSecurityException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    private static SSLContext create(KeyManager[] keys, TrustManager trust) throws SSLException {
+        try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust.getTrustManagers(), null);
+            context.init(keys, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new SSLException(e.getMessage(), e);

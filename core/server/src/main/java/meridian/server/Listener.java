@@ -22,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -137,9 +136,7 @@ public final class Listener implements AutoCloseable {
                 port.listen(),
                 port.tls()
                         .map(files -> files.open(
-                                section + ".tls",
-                                disk,
-                                (identity, authorities) -> sslContext(identity, authorities, protocols))),
+                                section + ".tls", disk, (identity, trust) -> sslContext(identity, trust, protocols))),
                 connectionsMax);
     }
 
@@ -235,12 +232,11 @@ public final class Listener implements AutoCloseable {
         return bindError;
     }
 
-    private static SslContext sslContext(
-            CertifiedKey identity, List<X509Certificate> authorities, ApplicationProtocolConfig protocols)
+    private static SslContext sslContext(CertifiedKey identity, Trust trust, ApplicationProtocolConfig protocols)
             throws SSLException {
         SslContextBuilder builder = identity.serverBuilder().applicationProtocolConfig(protocols);
-        if (!authorities.isEmpty()) {
-            builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
+        if (!trust.authorities().isEmpty()) {
+            builder.trustManager(trust.manager()).clientAuth(ClientAuth.REQUIRE);
         }
         return builder.build();
     }

@@ -111,7 +111,9 @@ public final class ReloadedFiles<T> implements AutoCloseable {
         Map<Path, Bytes> contents = new HashMap<>();
         for (Path file : files) {
             try {
-                contents.put(file, Bytes.wrap(disk.read(file)));
+                if (disk.exists(file)) {
+                    contents.put(file, Bytes.wrap(disk.read(file)));
+                }
             } catch (UncheckedIOException e) {
                 LOG.debug("cannot read {}", file, e);
             }

@@ -7,7 +7,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -29,8 +29,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
     /** Builds a port's TLS context from the files. */
     @FunctionalInterface
     public interface Factory<T> {
-        /** @param authorities empty if no peer certificate is required */
-        T create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException;
+        T create(CertifiedKey identity, Trust trust) throws SSLException;
     }
 
     /** @param authorities the key of that name in the same group, which each kind of port reads itself */
@@ -58,14 +57,20 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
     <T> ReloadedFiles<T> open(String setting, Disk disk, Factory<T> maker, Duration interval) {
         List<Path> files = new ArrayList<>(List.of(certificate, key));
         authorities.ifPresent(files::add);
+        Optional<Path> revoked = authorities.map(file -> Trust.revokedFile(file, disk));
+        revoked.ifPresent(files::add);
         return ReloadedFiles.open(
                 setting,
                 files,
                 disk,
                 contents -> {
                     CertifiedKey identity = contents.identity(certificate, key);
+                    if (authorities.isEmpty()) {
+                        return maker.create(identity, Trust.NONE);
+                    }
+                    Bytes keys = contents.byFile().getOrDefault(revoked.orElseThrow(), Bytes.EMPTY);
                     return maker.create(
-                            identity, authorities.isPresent() ? contents.certificates(authorities.get()) : List.of());
+                            identity, new Trust(contents.certificates(authorities.get()), Trust.parse(keys)));
                 },
                 interval);
     }

@@ -88,7 +88,7 @@ class HandshakeSignerTest {
 
     private static void connect(CertifiedKey server, X509Bundle trusted, String protocol) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket port = JdkTls.context(server, List.of())
+        try (ServerSocket port = JdkTls.context(server, Trust.NONE)
                         .getServerSocketFactory()
                         .createServerSocket(0, 1, loopback);
                 SSLSocket client = (SSLSocket) JdkTls.trusting(List.of(trusted.getCertificate()))

@@ -48,8 +48,8 @@ class TlsFilesTest {
         return files.open(
                 "client.tls",
                 Machine.disk(),
-                (identity, authorities) -> SslContextBuilder.forServer(identity.key(), identity.chain())
-                        .trustManager(authorities)
+                (identity, trust) -> SslContextBuilder.forServer(identity.key(), identity.chain())
+                        .trustManager(trust.manager())
                         .build(),
                 Duration.ofDays(1));
     }

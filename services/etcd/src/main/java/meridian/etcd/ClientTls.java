@@ -6,13 +6,12 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
 import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
+import meridian.server.Trust;
 
 /** TLS for the client port. */
 final class ClientTls {
@@ -31,11 +30,11 @@ final class ClientTls {
         return files.open("client.tls", disk, ClientTls::create);
     }
 
-    private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+    private static SslContext create(CertifiedKey identity, Trust trust) throws SSLException {
         SslContextBuilder builder =
                 GrpcSslContexts.configure(identity.serverBuilder()).applicationProtocolConfig(PROTOCOLS);
-        if (!authorities.isEmpty()) {
-            builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
+        if (!trust.authorities().isEmpty()) {
+            builder.trustManager(trust.manager()).clientAuth(ClientAuth.REQUIRE);
         }
         return builder.build();
     }

@@ -87,6 +87,7 @@ public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
                     AccessChange.DeleteRole _,
                     AccessChange.RevokePermission _,
                     AccessChange.CreateToken _,
+                    AccessChange.ReplaceTokenKey _,
                     AccessChange.RenewToken _,
                     AccessChange.SetExternalUser _,
                     AccessChange.RevokeToken _ -> throw new IllegalArgumentException("content begins from nothing");
