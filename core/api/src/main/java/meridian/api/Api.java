@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.access.AccessProblem;
 import meridian.access.Caller;
+import meridian.base.Invariant;
 import meridian.cluster.Residency;
 import meridian.cluster.ResidencyTable;
 import meridian.cluster.ResourceId;
@@ -200,7 +201,8 @@ public final class Api {
     }
 
     void add(ApiCall<?, ?> call, Handler handler) {
-        calls.put(call.route(), call);
+        ApiCall<?, ?> previous = calls.put(call.route(), call);
+        Invariant.check(previous == null || previous.equals(call), "two endpoints have the route %s", call.route());
         add(
                 call.route(),
                 call.method().equals("GET")

@@ -58,6 +58,9 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
      */
     String showOutput(String application, String failure);
 
+    /** Stops its services and jobs, but keeps its secrets, builds and releases. */
+    void stop(String application);
+
     /** Returns whether the application has volumes, which outlast its releases. */
     boolean hasVolumes(String application);
 

@@ -91,4 +91,10 @@ public interface Resource<S, T> {
     void apply(Request request, Change<S> change);
 
     void delete(Request request, String name);
+
+    /** Erases what {@link #delete} has kept of the resources with this name. */
+    default void purge(String name) {}
+
+    /** Stops or continues what it does by itself, while its application is deleted and its data is kept. */
+    default void setSuspended(Request request, String name, boolean suspended) {}
 }

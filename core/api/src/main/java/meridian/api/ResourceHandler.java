@@ -81,7 +81,14 @@ public final class ResourceHandler<S, T> {
 
     /** Returns the keys of a spec together with those of a residency. */
     public ObjectNode keys(S spec, Residency residency) {
-        return kind.keys(spec).setAll(ResidencyKeys.write(residency));
+        return written(kind.keys(spec)).setAll(ResidencyKeys.write(residency));
+    }
+
+    /** A new resource may be to survive a node, which it reports in the words that users can write. */
+    private ObjectNode written(ObjectNode keys) {
+        return keys.path(Declaration.SURVIVE).asText().equals(Survival.NODE.word())
+                ? keys.put(Declaration.SURVIVE, Declaration.written(Survival.NODE, node.cluster()))
+                : keys;
     }
 
     private Item<T> withResidency(Item<T> item, Residency residency) {
@@ -323,8 +330,8 @@ public final class ResourceHandler<S, T> {
         if (one.isEmpty() || other.isEmpty()) {
             return one.isEmpty() == other.isEmpty();
         }
-        JsonNode first = kind.keys(one.get());
-        JsonNode second = kind.keys(other.get());
+        JsonNode first = written(kind.keys(one.get()));
+        JsonNode second = written(kind.keys(other.get()));
         if (first.equals(second)) {
             return true;
         }

@@ -1,6 +1,7 @@
 package meridian.component;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import meridian.access.AccessConfig;
 import meridian.net.TransportSecurity;
@@ -17,7 +18,8 @@ public record NodeSettings(
         AccessConfig access,
         TransportSecurity peerSecurity,
         Optional<Path> peerSecretFile,
-        Optional<EncryptionConfig> encryption) {
+        Optional<EncryptionConfig> encryption,
+        Duration keepDeleted) {
     /** Returns the files of the node's certificate for its peers, if it has one. */
     public Optional<TlsFiles> peerTls() {
         return peerSecurity instanceof TransportSecurity.Tls(TlsFiles files) ? Optional.of(files) : Optional.empty();

@@ -9,6 +9,7 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.ResourceId;
 import meridian.server.AdminHandler;
+import meridian.server.encryption.Keyring;
 
 /** A component while its node runs. */
 public interface RunningComponent extends AutoCloseable {
@@ -47,6 +48,32 @@ public interface RunningComponent extends AutoCloseable {
      * block. The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
      */
     default List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        return List.of();
+    }
+
+    /** Updates the copies of the keyring that it keeps, after the node has got a new master key. */
+    default void masterKeyRotated(Keyring keyring) {}
+
+    /** Returns what has processes from before this time that trust the nodes' CAs as they were at their start. */
+    default List<String> startedBefore(long unixMillis) {
+        return List.of();
+    }
+
+    /**
+     * Says what it may lose if the cluster continues with only this node, one sentence for each loss. There is no leader, and the
+     * other nodes do not respond.
+     */
+    default List<String> lossesWhenAlone() {
+        return List.of();
+    }
+
+    /**
+     * Makes its resources available from this node's copies, after the cluster has given up all other members. The system state can be
+     * written again. It is called once a second until it returns nothing, and from the start after a restart. It may block.
+     *
+     * @return what is not available yet
+     */
+    default List<String> continueAlone() throws InterruptedException, ExecutionException {
         return List.of();
     }
 
