@@ -499,6 +499,16 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
+    public List<String> lossesWhenAlone() {
+        return new LastReplicas(node, first, host, changes).losses();
+    }
+
+    @Override
+    public List<String> continueAlone() throws InterruptedException, ExecutionException {
+        return new LastReplicas(node, first, host, changes).continueAlone();
+    }
+
+    @Override
     public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
         return survey().get().spaces().stream()
                 .flatMap(space -> SpaceImpact.of(space, restrictions(space.name())))

@@ -1,6 +1,7 @@
 package meridian.testcluster;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
@@ -281,14 +282,18 @@ public final class TestCluster implements AutoCloseable {
      */
     public void kill(int node) {
         NodeId killed = id(node);
-        List<ProcessHandle> children = ProcessHandle.current()
-                .descendants()
-                .filter(child -> hasOpenFileIn(child, dataFolder(node)))
-                .toList();
         shape(node, LinkShape.severed());
-        children.forEach(ProcessHandle::destroyForcibly);
+        killChildren(node);
         stop(node);
         running.keySet().forEach(other -> node(other).links().shape(killed, LinkShape.NONE));
+    }
+
+    private void killChildren(int node) {
+        ProcessHandle.current()
+                .descendants()
+                .filter(child -> hasOpenFileIn(child, dataFolder(node)))
+                .toList()
+                .forEach(ProcessHandle::destroyForcibly);
     }
 
     private static boolean hasOpenFileIn(ProcessHandle process, Path folder) {
@@ -384,11 +389,21 @@ public final class TestCluster implements AutoCloseable {
 
     /** Adds a voter or a learner, as {@link #add()} does. */
     public int add(boolean asLearner) {
+        return add(asLearner, Optional.empty());
+    }
+
+    /** Adds a voter in a region, as {@link #add()} does. */
+    public int addIn(String region) {
+        return add(false, Optional.of(region));
+    }
+
+    private int add(boolean asLearner, Optional<String> region) {
         int node = files.size();
         int template = Collections.min(running.keySet());
         try {
             ObjectNode file = (ObjectNode) YAML.readTree(Machine.disk().read(configFile(template)));
             file.withObjectProperty("node").put("id", ClusterBuilder.id(node)).put("data", ClusterBuilder.id(node));
+            region.ifPresent(name -> file.withObjectProperty("node").put("region", name));
             ClusterBuilder.assignPorts(file, components, FreePorts.take(1));
             ClusterBuilder.addMember(file.withArray("/cluster/members"), file);
             files.add(home.resolve(DATA).resolve(ClusterBuilder.id(node) + ".yaml"));
@@ -414,6 +429,32 @@ public final class TestCluster implements AutoCloseable {
         removal.run();
         Machine.disk().delete(configFile(node));
         stop(node);
+    }
+
+    /** Kills nodes for good, as if their machines had burnt. {@link #start} leaves them out. */
+    public void lose(int... nodes) {
+        IntStream.of(nodes).forEach(node -> shape(node, LinkShape.severed()));
+        IntStream.of(nodes).forEach(node -> removed.add(node));
+        List<NodeId> ids = IntStream.of(nodes).mapToObj(this::id).toList();
+        for (int node : nodes) {
+            killChildren(node);
+            Objects.requireNonNull(running.remove(node)).close();
+        }
+        running.keySet().forEach(other -> ids.forEach(id -> node(other).links().shape(id, LinkShape.NONE)));
+    }
+
+    /** Gives a stopped node other ports, as if its machine had a new address. The files of the others still have the old one. */
+    public void move(int node) {
+        try {
+            ObjectNode file = (ObjectNode) YAML.readTree(Machine.disk().read(configFile(node)));
+            ClusterBuilder.assignPorts(file, components, FreePorts.take(1));
+            ArrayNode members = file.withArray("/cluster/members");
+            members.removeIf(member -> member.path("id").asText().equals(ClusterBuilder.id(node)));
+            ClusterBuilder.addMember(members, file);
+            Machine.disk().replace(configFile(node), YAML.writeValueAsBytes(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public void restart(int node) {

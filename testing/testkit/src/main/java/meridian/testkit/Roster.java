@@ -54,6 +54,8 @@ record Roster(NavigableMap<NodeId, Member> byNode) {
             case MemberChange.Join(Member member) -> members.put(member.node(), member);
             case MemberChange.Promote(NodeId node) -> members.computeIfPresent(node, (_, it) -> voter(it));
             case MemberChange.Demote(NodeId node) -> members.computeIfPresent(node, (_, it) -> it.asLearner());
+            case MemberChange.Update(Member member) ->
+                members.computeIfPresent(member.node(), (_, it) -> it.at(member));
             case MemberChange.Remove(NodeId node) -> members.remove(node);
         }
         return new Roster(members);

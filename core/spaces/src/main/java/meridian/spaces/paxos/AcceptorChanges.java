@@ -75,7 +75,7 @@ final class AcceptorChanges {
                 return advance(now.joint(next));
             }
         }
-        List<AcceptorId> grown = space.survival() == Survival.NODE ? grown(space, survey) : next;
+        List<AcceptorId> grown = space.survival() == Survival.NONE ? next : grown(space, survey);
         return next.size() < grown.size() && grown.size() == VoterPlacement.DOMAINS
                 ? advance(now.joint(grown))
                 : NOTHING;

@@ -21,6 +21,7 @@ import meridian.spaces.placement.VoteChange;
 import meridian.store.GroupControl;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.store.log.FeatureLevel;
 import meridian.store.shard.Recovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,16 @@ final class Reconciler {
             return context.admin().seal(number);
         }
         Store.Members members = members();
+        // This comes first, since the steps below find members by their addresses.
+        for (Member member : members.started()) {
+            for (Member node : first.members()) {
+                if (node.node().equals(member.node())
+                        && !member.equals(member.at(node))
+                        && first.control().featureLevel() >= FeatureLevel.UPKEEP) {
+                    return group.move(member, node);
+                }
+            }
+        }
         Set<NodeId> draining = first.draining().get();
         for (Member node : first.members()) {
             if (isWanted(node.node(), catalogue) && !members.has(node.peer()) && !draining.contains(node.node())) {
@@ -121,14 +132,22 @@ final class Reconciler {
     private Stream<Address> unwanted(Catalogue catalogue) {
         Store.Members members = members();
         Set<NodeId> voting = Member.voters(members.started());
-        List<Address> kept = first.members().stream()
+        List<Member> kept = first.members().stream()
                 .filter(each -> voting.contains(each.node()) || isWanted(each.node(), catalogue))
-                .map(Member::peer)
                 .toList();
+        // A member whose node has just moved still has its old address here.
+        Set<Address> used = Stream.concat(
+                        kept.stream(),
+                        members.started().stream()
+                                .filter(member -> first.control().featureLevel() >= FeatureLevel.UPKEEP
+                                        && kept.stream()
+                                                .anyMatch(each -> each.node().equals(member.node()))))
+                .map(Member::peer)
+                .collect(Collectors.toSet());
         return Stream.concat(
                         members.started().stream().map(Member::peer),
                         members.unstarted().stream().map(UnstartedMember::peer))
-                .filter(peer -> !kept.contains(peer));
+                .filter(peer -> !used.contains(peer));
     }
 
     private boolean isNode(Address peer) {
