@@ -32,7 +32,13 @@ public record Authorities(Authority nodes, Authority clients) {
     }
 
     public static Authorities create() {
-        return new Authorities(Authority.create("meridian nodes"), Authority.create("meridian clients"));
+        return create("");
+    }
+
+    /** @param suffix of their names */
+    static Authorities create(String suffix) {
+        return new Authorities(
+                Authority.create("meridian nodes" + suffix), Authority.create("meridian clients" + suffix));
     }
 
     public Pem pem() {

@@ -1,5 +1,6 @@
 package meridian.node.pki;
 
+import static meridian.server.Refusal.Code.BUSY;
 import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
@@ -56,7 +57,7 @@ record Joins(NodeContext node, NodeConfig config, StoredAuthorities authorities,
         Refusal.unless(
                 seconds > 0 && seconds <= TOKEN_LIFE_MAX.toSeconds(),
                 INVALID,
-                "A join token is valid for up to ten years.");
+                "A join token is valid for between a second and ten years.");
         JoinToken token = JoinToken.create(
                 new Address(production().host(), config.client().listen().port()),
                 issuer().nodes().certificate(),
@@ -74,9 +75,12 @@ record Joins(NodeContext node, NodeConfig config, StoredAuthorities authorities,
     }
 
     private Authorities issuer() {
-        return authorities
-                .get()
-                .orElseThrow(() -> new Refusal(REFUSED, "The cluster does not have the keys of its CAs."));
+        Issuers issuers = authorities.require();
+        Refusal.unless(
+                issuers.phase() != Issuers.Phase.REISSUING,
+                BUSY,
+                "The cluster is changing its CAs: finish that with `meridian cert rotate --finish`.");
+        return issuers.current();
     }
 
     private void requireToken(Request request, String secret) {
@@ -120,7 +124,7 @@ record Joins(NodeContext node, NodeConfig config, StoredAuthorities authorities,
         return new PkiApi.Admission(files);
     }
 
-    private static PublicKey publicKey(Bytes encoded) {
+    static PublicKey publicKey(Bytes encoded) {
         try {
             return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded.array()));
         } catch (GeneralSecurityException e) {

@@ -7,9 +7,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Formats;
@@ -44,7 +49,14 @@ public final class Pki implements RunningComponent {
     private final Disk disk;
     private final StoredAuthorities authorities;
     private final JoinTokens tokens;
+    /** A port and then a child process each notice a changed file within two seconds. */
+    private static final Duration RELOAD = Duration.ofSeconds(5);
+
+    private final ClientCertificates certificates;
+    private List<String> writtenKeys = List.of();
+    private long writtenNanos;
     private volatile boolean renews;
+    private volatile boolean rotates;
     private volatile List<Path> readOnly = List.of();
     private Runnable unwatch = () -> {};
 
@@ -53,11 +65,12 @@ public final class Pki implements RunningComponent {
         this.config = config;
         this.disk = node.environment().disk();
         this.authorities = new StoredAuthorities(node.state());
+        this.certificates = new ClientCertificates(node, authorities);
         this.tokens = new JoinTokens(node.state(), node.environment().clock());
     }
 
     /** Call it before the components start. At the first start of a cluster it waits until the node leads. */
-    public void start() throws InterruptedException {
+    public void start(Supplier<Collection<RunningComponent>> components) throws InterruptedException {
         Optional<Path> keys = config.production().map(Production::keys);
         if (keys.isPresent()) {
             applyFirstStart(keys.get().resolve(KeyFolder.FIRST_START));
@@ -65,15 +78,13 @@ public final class Pki implements RunningComponent {
             node.cluster().onChange((_, _) -> members.trigger());
         }
         node.api().forRoot().audited(PkiApi.ADOPT, (_, given) -> adopt(given));
-        node.api()
-                .forAllUsers()
-                .local(
-                        PkiApi.AUTHORITY,
-                        (_, _) -> Bytes.wrap(Authority.pem(ownAuthority())).toUtf8());
+        node.api().forAllUsers().local(PkiApi.AUTHORITY, (_, _) -> trustedAuthorities());
         new Joins(node, config, authorities, tokens).register();
-        if (config.peer().port().tls().isPresent()) {
+        certificates.register();
+        new Rotations(node, authorities, tokens, this::loaded, components).register();
+        if (!config.certificateFiles().isEmpty()) {
             Job renewal = node.jobs().every("renew", INTERVAL, this::renew);
-            unwatch = node.state().watch(StoredAuthorities.KEY, renewal::trigger);
+            unwatch = node.state().watch("", renewal::trigger);
             node.jobs().onLeader("renew-authorities", Duration.ofDays(1), _ -> authorities.renew(Authority.now()));
         }
     }
@@ -96,11 +107,35 @@ public final class Pki implements RunningComponent {
     }
 
     private synchronized void renew() {
-        Optional<Authorities> issuer = authorities.get();
-        if (issuer.isPresent()) {
-            readOnly = new Renewal(config, disk).run(issuer.get(), Authority.now());
+        Renewal renewal = new Renewal(config, disk);
+        List<Path> failed = new ArrayList<>(renewal.writeRevoked(certificates.revoked()));
+        Optional<Issuers> issuers = authorities.issuers();
+        if (issuers.isPresent()) {
+            failed.addAll(renewal.run(issuers.get(), Authority.now()));
+            if (!Rotations.keysOf(issuers.get()).equals(writtenKeys)) {
+                writtenKeys = Rotations.keysOf(issuers.get());
+                writtenNanos = node.environment().ticker().nanos();
+            }
+            rotates = issuers.get().phase() != Issuers.Phase.SETTLED;
         }
-        renews = issuer.isPresent();
+        readOnly = failed;
+        renews = issuers.isPresent();
+    }
+
+    private synchronized Rotations.Loaded loaded() {
+        boolean isLoaded = node.environment().ticker().since(writtenNanos).compareTo(RELOAD) > 0;
+        return new Rotations.Loaded(isLoaded ? writtenKeys : List.of(), !stuck().isEmpty());
+    }
+
+    /** Returns the CA of this node's certificate, followed by the other one of a rotation. */
+    private String trustedAuthorities() {
+        Stream<X509Certificate> others = authorities.issuers().stream()
+                .filter(issuers -> issuers.phase() != Issuers.Phase.SETTLED)
+                .flatMap(issuers -> issuers.trusted(Authorities::nodes).stream());
+        return Stream.concat(Stream.of(ownAuthority()), others)
+                .distinct()
+                .map(each -> Bytes.wrap(Authority.pem(each)).toUtf8())
+                .collect(Collectors.joining());
     }
 
     private void saveMembers(Path keys) {
@@ -150,23 +185,35 @@ public final class Pki implements RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        if (!renews) {
+        if (!renews && readOnly.isEmpty()) {
             return Optional.empty();
         }
-        ComponentStatus status = new ComponentStatus(ComponentStatus.State.READY, "renews its certificates");
-        List<Path> stuck = config.certificateFiles().stream()
-                .filter(file -> readOnly.contains(file) || !isReplaceable(file))
-                .toList();
+        ComponentStatus status = new ComponentStatus(
+                ComponentStatus.State.READY, renews ? "renews its certificates" : "has revoked keys");
+        if (rotates) {
+            status = status.with(Problem.advice(
+                    "The cluster trusts its old CAs and its new ones",
+                    "End the rotation with `meridian cert rotate --finish`."));
+        }
+        List<Path> stuck = stuck();
         if (!stuck.isEmpty()) {
             status = status.with(
                     Problem.warning(
-                            config.node().id() + " cannot renew its certificates",
+                            config.node().id() + " cannot renew or revoke certificates",
                             "It cannot replace "
                                     + Formats.list(
                                             stuck.stream().map(Path::toString).toList())
                                     + ". Move them to a folder that it may write, and leave links: see the guide on security."));
         }
         return Optional.of(status);
+    }
+
+    private List<Path> stuck() {
+        return Stream.concat(
+                        readOnly.stream(),
+                        config.certificateFiles().stream().filter(file -> renews && !isReplaceable(file)))
+                .distinct()
+                .toList();
     }
 
     /** The operator should learn of it now, and not in the months before the certificate expires. */

@@ -1,5 +1,6 @@
 package meridian.node.pki;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Bytes;
@@ -15,7 +16,7 @@ public final class PkiApi {
 
     public static final ApiCall<ApiCall.None, String> AUTHORITY = ApiCall.of(
             "GET login/authority",
-            "Returns the certificate of the nodes' CA. Compare its fingerprint before you trust it.",
+            "Returns the certificate of the nodes' CA, and during a rotation the other one too. Compare the first one's fingerprint before you trust it.",
             String.class);
 
     public static final ApiCall<NewToken, String> INVITE = new ApiCall<>(
@@ -39,11 +40,52 @@ public final class PkiApi {
             Joiner.class,
             Admission.class);
 
+    public static final ApiCall<Rotate, String[]> ROTATE = new ApiCall<>(
+            "POST cluster/authorities/rotate",
+            "Takes the next step in replacing the CAs, and returns what it waits for. Repeat it until that is nothing.",
+            Rotate.class,
+            String[].class);
+
+    public static final ApiCall<Secret, String> ROTATE_MASTER_KEY = new ApiCall<>(
+            "POST cluster/master-key",
+            "Makes all nodes encrypt their keyrings with this master key, and returns its id.",
+            Secret.class,
+            String.class);
+
+    public static final ApiCall<ApiCall.None, Issued[]> CERTIFICATES = ApiCall.of(
+            "GET client-certificates",
+            "Lists the client certificates that the cluster has issued, and the revoked keys.",
+            Issued[].class);
+
+    public static final ApiCall<Signing, String> ISSUE = new ApiCall<>(
+            "POST client-certificates",
+            "Issues a client certificate that authenticates as a user.",
+            Signing.class,
+            String.class);
+
+    public static final ApiCall<String, Boolean> REVOKE_CERTIFICATE = ApiCall.named(
+            "POST client-certificates/{name}/revoke",
+            "Makes all ports refuse new connections with the key of this fingerprint.",
+            Boolean.class);
+
     private PkiApi() {}
+
+    public record Rotate(
+            @JsonPropertyDescription("Issue with the new CAs, and stop trusting the old ones.")
+            boolean finish,
+
+            @JsonPropertyDescription("Although applications have not been restarted.")
+            boolean force) {}
+
+    /** @param key the public one, in the encoding of X.509 */
+    public record Signing(String user, Bytes key) {}
+
+    /** @param user empty if the cluster has not issued it */
+    public record Issued(String key, String user, long expiresMillis, boolean revoked) {}
 
     public record NewToken(long ttlSeconds) {}
 
-    /** @param secret the last part of a join token */
+    /** @param secret the last part of a join token, or a master key */
     public record Secret(String secret) {}
 
     /**

@@ -7,13 +7,16 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.component.Production;
 import meridian.node.NodeConfig;
 import meridian.server.CertifiedKey;
+import meridian.server.Trust;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +25,12 @@ record Renewal(NodeConfig config, Disk disk) {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
 
     /** Returns the files that are due, but that the node cannot replace. */
-    List<Path> run(Authorities authorities, Instant now) {
-        config.production().ifPresent(production -> reissue(production, authorities, now));
+    List<Path> run(Issuers issuers, Instant now) {
+        config.production().ifPresent(production -> reissue(production, issuers, now));
         List<Path> failed = new ArrayList<>();
         for (Path file : config.certificateFiles()) {
             try {
-                List<X509Certificate> old = read(file);
-                write(
-                        file,
-                        old.stream().map(each -> authorities.current(each, now)).toList());
+                write(file, issuers.update(read(file), now));
             } catch (UncheckedIOException e) {
                 LOG.debug("Failed to renew {}", file, e);
                 failed.add(file);
@@ -39,15 +39,32 @@ record Renewal(NodeConfig config, Disk disk) {
         return failed;
     }
 
+    /** Writes the revoked keys beside each file of CAs. Returns the files that it cannot write. */
+    List<Path> writeRevoked(Set<String> keys) {
+        List<Path> failed = new ArrayList<>();
+        for (Path authorities : config.authorityFiles()) {
+            Path file = Trust.revokedFile(authorities, disk);
+            try {
+                // A restored or lagging replica may lack some, and no key is ever reinstated.
+                Set<String> all =
+                        new HashSet<>(disk.exists(file) ? Trust.parse(Bytes.wrap(disk.read(file))) : Set.of());
+                if (all.addAll(keys)) {
+                    disk.replace(file, Trust.encode(all));
+                }
+            } catch (UncheckedIOException e) {
+                LOG.debug("Failed to write {}", file, e);
+                failed.add(file);
+            }
+        }
+        return failed;
+    }
+
     /** After a restore the folder's certificates are from other CAs, and after a change of the configuration they lack a name. */
-    private void reissue(Production production, Authorities authorities, Instant now) {
+    private void reissue(Production production, Issuers issuers, Instant now) {
+        Authorities authorities = issuers.current();
         Path keys = production.keys();
-        write(
-                keys.resolve(Production.NODES_AUTHORITY),
-                List.of(authorities.nodes().certificate()));
-        write(
-                keys.resolve(Production.CLIENTS_AUTHORITY),
-                List.of(authorities.clients().certificate()));
+        write(keys.resolve(Production.NODES_AUTHORITY), issuers.trusted(Authorities::nodes));
+        write(keys.resolve(Production.CLIENTS_AUTHORITY), issuers.trusted(Authorities::clients));
         NodeId id = config.node().id();
         List<String> names = KeyFolder.namesOf(id, production);
         Path own = keys.resolve(Production.NODE_CERTIFICATE);
