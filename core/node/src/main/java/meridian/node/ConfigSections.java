@@ -138,7 +138,12 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "dead-after",
                         Kinds.PERIOD,
                         "10s",
-                        "A member is suspect when its heartbeats are late or its connection is lost, and dead when a majority of the voters has suspected it for this time. Requests to all nodes do not wait for a dead one."));
+                        "A member is suspect when its heartbeats are late or its connection is lost, and dead when a majority of the voters has suspected it for this time. Requests to all nodes do not wait for a dead one."),
+                fields.value(
+                        "keep-deleted",
+                        Kinds.PERIOD_OR_NONE,
+                        "7d",
+                        "How long a deleted application, database or volume can be brought back. `0s` erases it at once."));
     }
 
     private record PeerPort(PortConfig port, Optional<Path> secretFile) {

@@ -30,6 +30,7 @@ public final class DataFolder implements AutoCloseable {
     private static final String STORE = "store";
     private static final String RESTORING = "restoring";
     private static final String DUPLICATE = "duplicate";
+    private static final String FENCED = "fenced";
 
     private final Path path;
     private volatile Identity identity;
@@ -84,6 +85,10 @@ public final class DataFolder implements AutoCloseable {
         if (disk.exists(path.resolve(DUPLICATE))) {
             folder.close();
             throw folder.duplicate("A peer");
+        }
+        if (disk.exists(path.resolve(FENCED))) {
+            folder.close();
+            throw folder.fenced("another node");
         }
         return folder;
     }
@@ -183,6 +188,25 @@ public final class DataFolder implements AutoCloseable {
         return duplicate(witness.name());
     }
 
+    /** Blocks later starts too, when the survivor may be out of reach. */
+    Refusal markFenced(NodeId survivor, Disk disk) {
+        disk.replace(path.resolve(FENCED), new byte[0]);
+        return fenced(survivor.name());
+    }
+
+    private Refusal fenced(String survivor) {
+        return new Refusal(
+                REFUSED,
+                "The cluster has continued from " + survivor + " without " + identity.node() + ". Its data folder "
+                        + path
+                        + " may have writes that were lost then, so copy it if you need them. Then join the cluster anew: meridian join TOKEN --replace");
+    }
+
+    /** Returns whether its node does not start, because it is a clone or was fenced. */
+    public static boolean isBarred(Path path, Disk disk) {
+        return disk.exists(path.resolve(DUPLICATE)) || disk.exists(path.resolve(FENCED));
+    }
+
     private Refusal duplicate(String witness) {
         return new Refusal(
                 REFUSED,
@@ -246,6 +270,8 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(RevertedDisks.NAME));
         disk.delete(restoring(path));
         disk.delete(path.resolve(DUPLICATE));
+        disk.delete(path.resolve(FENCED));
+        disk.delete(path.resolve(Survivor.NAME));
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));

@@ -3,14 +3,12 @@ package meridian.node;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
 import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
+import meridian.server.Trust;
 
 /**
  * TLS for the metrics port. Besides client certificates it accepts the node's own: a user who can read that key is the
@@ -24,12 +22,10 @@ final class MetricsTls {
         return files.open("client.tls", disk, MetricsTls::create);
     }
 
-    private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        List<X509Certificate> trusted = new ArrayList<>(authorities);
-        trusted.add(identity.chain().getFirst());
+    private static SslContext create(CertifiedKey identity, Trust trust) throws SSLException {
         return identity.serverBuilder()
                 .sslProvider(SslProvider.JDK)
-                .trustManager(trusted)
+                .trustManager(trust.with(identity.chain().getFirst()).manager())
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
     }

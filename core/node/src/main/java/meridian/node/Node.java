@@ -197,7 +197,8 @@ public final class Node implements AutoCloseable {
                 config.access(),
                 links.security(),
                 config.peer().secretFile(),
-                config.encryption());
+                config.encryption(),
+                config.cluster().keepDeleted());
         NodeLocality locality = new NodeLocality(
                 config.cluster().name(),
                 config.node().id().name(),
@@ -246,7 +247,7 @@ public final class Node implements AutoCloseable {
                 config.store().storage().with(folder.encryption()).sharing();
         ReplicatedStore store = openStore(folder, storage, transport, context.environment());
         repair.awaitRebuilt(store, raftConfig(folder).self());
-        stopIfDuplicate(folder, transport);
+        stopIfBarred(folder, transport);
         String ownerSecret = store.control().issueOwnerSecret();
         store.control().onRoleChange(scheduler::roleChanged);
         Site site = new Site(
@@ -268,6 +269,8 @@ public final class Node implements AutoCloseable {
         Supplier<Duration> uptime = () -> ports.ticker().since(started);
         Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
                 config, ports.disk(), context.environment().clock().unixMillis());
+        LargestFolders largest = new LargestFolders(config, ports);
+        context.jobs().every("largest-folders", Duration.ofSeconds(10), largest::update);
         StatusPage status = new StatusPage(
                 config,
                 uptime,
@@ -279,6 +282,7 @@ public final class Node implements AutoCloseable {
                 () -> running.values(),
                 () -> survey.thenCompose(ImpactSurvey::faultTolerance),
                 context.sandboxes(),
+                largest,
                 ports.disk());
         Quarantine quarantine = new Quarantine(
                 cluster,
@@ -311,10 +315,15 @@ public final class Node implements AutoCloseable {
         Pki pki = new Pki(contextOf(Pki.NAME), config);
         add(Pki.NAME, pki);
         keep(contextOf(Pki.NAME).jobs());
-        pki.start();
+        pki.start(() -> running.values());
         Applications applications = new Applications(contextOf(Applications.NAME), config);
         startComponents(false);
-        keep(applications).register();
+        add(Applications.NAME, applications.register());
+        keep(contextOf(Applications.NAME).jobs());
+        add(MemberMoves.NAME, new MemberMoves(contextOf(MemberMoves.NAME)));
+        keep(contextOf(MemberMoves.NAME).jobs());
+        add(Survivor.NAME, new Survivor(contextOf(Survivor.NAME), running));
+        keep(contextOf(Survivor.NAME).jobs());
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         survey.complete(new ImpactSurvey(context, running, this::statuses));
         add(ImpactReport.COMPONENT, survey.join());
@@ -361,15 +370,24 @@ public final class Node implements AutoCloseable {
         folder.announce(config.client().url(), ownerSecret);
     }
 
-    /** A clone of a machine would vote and acknowledge writes in the name of its original, so its components must not start. */
-    private void stopIfDuplicate(DataFolder folder, NettyTransport transport) throws InterruptedException {
+    /**
+     * A clone of a machine would vote and acknowledge writes in the name of its original, and the members that a cluster has given up
+     * could be a majority of their own. So their components must not start.
+     */
+    private void stopIfBarred(DataFolder folder, NettyTransport transport) throws InterruptedException {
         CompletableFuture<NodeId> witness = transport.watchForDuplicate();
+        CompletableFuture<NodeId> survivor = transport.fencedBy();
         if (witness.isDone()) {
             throw folder.markDuplicate(witness.join(), ports.disk());
+        }
+        if (survivor.isDone()) {
+            throw folder.markFenced(survivor.join(), ports.disk());
         }
         witness.thenAcceptAsync(
                 peer -> fatal.accept("This node is running twice", folder.markDuplicate(peer, ports.disk())),
                 Tasks.VIRTUAL);
+        survivor.thenAcceptAsync(
+                peer -> fatal.accept("This node is fenced", folder.markFenced(peer, ports.disk())), Tasks.VIRTUAL);
     }
 
     /** Returns the services that the node and its components provide. */

@@ -127,6 +127,11 @@ public record NodeConfig(
                         new Address(production.get().host(), port.listen().port()), port.tls());
     }
 
+    /** Returns the files with the CAs of its ports. */
+    public List<Path> authorityFiles() {
+        return tlsFiles().flatMap(tls -> tls.authorities().stream()).distinct().toList();
+    }
+
     /** Returns the files with the certificates and the CAs of its ports, and that of root in its folder of keys. */
     public List<Path> certificateFiles() {
         Set<Path> files = new LinkedHashSet<>();
@@ -232,7 +237,11 @@ public record NodeConfig(
 
     /** @param members the initial members of a new cluster; empty for this node alone */
     public record Cluster(
-            String name, List<ConfiguredMember> members, Optional<ConfiguredMember> self, Duration deadAfter) {
+            String name,
+            List<ConfiguredMember> members,
+            Optional<ConfiguredMember> self,
+            Duration deadAfter,
+            Duration keepDeleted) {
         public Cluster {
             members = List.copyOf(members);
             requireDistinct(members, "id", ConfiguredMember::id);

@@ -50,6 +50,7 @@ record StatusPage(
         Supplier<Collection<RunningComponent>> running,
         FaultTolerance.Survey survey,
         Sandboxes sandboxes,
+        LargestFolders largest,
         Disk disk)
         implements NodeReport {
     private static final double NANOS_PER_MILLI = 1e6;
@@ -134,6 +135,7 @@ record StatusPage(
                 .put("quotaBytes", now.quota())
                 .put("uptimeMillis", uptime.get().toMillis())
                 .put("pid", ProcessHandle.current().pid())
+                .<ObjectNode>set("largestFolders", Json.tree(largest.get()))
                 .put("version", Version.MERIDIAN)
                 .put("featureLevel", now.featureLevel())
                 .put("featureLevelKnown", FeatureLevel.NEWEST)

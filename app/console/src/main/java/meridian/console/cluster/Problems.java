@@ -272,13 +272,28 @@ final class Problems {
                                     "The disk of " + node.id() + " is nearly full",
                                     Formats.bytes(disk.path("free").asLong()) + " of "
                                             + Formats.bytes(disk.path("total").asLong())
-                                            + " are left. A node that cannot write its log exits.",
+                                            + " are left. A node that cannot write its log exits."
+                                            + largestFolders(node, disk),
                                     Optional.empty(),
                                     "regions?node=" + node.id())
                             .with(
                                     "du -xh --max-depth 2 " + node.text("data"),
                                     "on its machine; shows Meridian's disk usage"));
         });
+    }
+
+    private static String largestFolders(NodeView node, JsonNode disk) {
+        List<String> folders = node.facts()
+                .path("largestFolders")
+                .valueStream()
+                .map(folder -> folder.path("path").asText() + " ("
+                        + Formats.bytes(folder.path("bytes").asLong()) + ")")
+                .toList();
+        long used = disk.path("total").asLong() - disk.path("free").asLong();
+        return folders.isEmpty()
+                ? ""
+                : " Of " + Formats.bytes(used) + " in use, Meridian's largest folders are " + Formats.list(folders)
+                        + ".";
     }
 
     private static Stream<Problem> certificatesEnd(ClusterView view) {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.cluster.ResourceId;
+import meridian.cluster.Survival;
 import meridian.command.ApiCall;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,14 @@ public final class ApplicationApi {
             "Begins a run that deletes an application. It has succeeded when the application's runs are no longer found.",
             Delete.class,
             Started.class);
+    public static final ApiCall<ApiCall.None, Deleted[]> DELETED = ApiCall.of(
+            "GET deleted-applications", "Lists the deleted applications that can be brought back.", Deleted[].class);
+
+    public static final ApiCall<String, Started> UNDELETE = ApiCall.named(
+            "POST applications/{name}/undelete",
+            "Begins a run that brings a deleted application back, with its data and secrets.",
+            Started.class);
+
     public static final ApiCall<String, Account> DEPLOYER = ApiCall.named(
             "POST applications/{name}/deployer",
             "Creates the user whose tokens may deploy an application, unless it exists.",
@@ -59,23 +68,35 @@ public final class ApplicationApi {
     /**
      * @param resources their ids, such as {@code topics/orders}
      * @param createdMillis tells it from a deleted application of the same name; null until it is stored
+     * @param grows whether it began on too few nodes, and is to survive as much as they allow. {@code survive} is then as of its last apply
      */
     public record Application(
             String name,
             String home,
             String survive,
             Set<ResourceId> resources,
-            @Nullable Long createdMillis) {
-        Application(String name, String home, String survive, Set<ResourceId> resources) {
-            this(name, home, survive, resources, null);
+            @Nullable Long createdMillis,
+            @Nullable Boolean grows) {
+        Application(String name, String home, Survival survival, Set<ResourceId> resources, boolean grows) {
+            this(
+                    name,
+                    home,
+                    (survival == Survival.NODE ? Survival.NONE : survival).word(),
+                    resources,
+                    null,
+                    grows ? true : null);
+        }
+
+        boolean growsWithCluster() {
+            return Boolean.TRUE.equals(grows);
         }
 
         Application createdAt(@Nullable Long millis) {
-            return new Application(name, home, survive, resources, millis);
+            return new Application(name, home, survive, resources, millis, grows);
         }
 
         Application with(Set<ResourceId> others) {
-            return new Application(name, home, survive, others, createdMillis);
+            return new Application(name, home, survive, others, createdMillis, grows);
         }
     }
 
@@ -100,7 +121,13 @@ public final class ApplicationApi {
             String name,
 
             @JsonPropertyDescription("Keep the resources that hold data. They then belong to no application.")
-            boolean keepData) {}
+            boolean keepData,
+
+            @JsonPropertyDescription("Erase it now. Otherwise it can be brought back for `cluster.keep-deleted`.")
+            boolean purge) {}
+
+    /** @param untilMillis when it is erased */
+    public record Deleted(String name, long untilMillis) {}
 
     public record RunId(
             String name,

@@ -1,5 +1,6 @@
 package meridian.node.application;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class ApplicationFile {
     private final FileProblems problems = new FileProblems();
     private final String name;
     private final VoterPlacement placement;
+    private final boolean grows;
     private final boolean hasValidName;
     private final boolean hasValidPlacement;
 
@@ -84,18 +86,19 @@ public final class ApplicationFile {
         Residency residency = given.isValid(ResidencyKeys.REGIONS) ? given.value().residency : Residency.ANYWHERE;
         String home =
                 given.value().home.or(() -> current.map(Application::home)).orElse(residency.home(region));
+        boolean hasGrown = given.value().survival.isEmpty()
+                && current.filter(Application::growsWithCluster).isPresent();
+        Survival survival = given.value()
+                .survival
+                .or(() -> current.filter(_ -> !hasGrown).map(each -> Survival.parse(each.survive())))
+                .orElse(
+                        residency.restricts() && sites.size() > 1 && !hasGrown
+                                ? Survival.defaultFor(sites, residency)
+                                : bestSurvival(home, residency.allowed(sites)));
         this.placement = singleNode || !given.isValid(Declaration.HOME)
                 ? new VoterPlacement(sites.getFirst().region(), Survival.NONE)
-                : new VoterPlacement(
-                                home,
-                                given.value()
-                                        .survival
-                                        .or(() -> current.map(each -> Survival.parse(each.survive())))
-                                        .orElse(
-                                                residency.restricts() && sites.size() > 1
-                                                        ? Survival.defaultFor(sites, residency)
-                                                        : bestSurvival(home, sites)))
-                        .within(residency);
+                : new VoterPlacement(home, survival).within(residency);
+        this.grows = !singleNode && (hasGrown || survival == Survival.NODE);
         if (top.has(ResidencyKeys.REGIONS)
                 && top.get(ResidencyKeys.REGIONS).elements().isEmpty()) {
             problems.add(top.get(ResidencyKeys.REGIONS), "name at least one region, or write anywhere");
@@ -122,11 +125,12 @@ public final class ApplicationFile {
         return Releases.ACCOUNT_PREFIX + application;
     }
 
+    /** Never returns {@code NONE}: what begins on too few nodes gets its replicas when more join. */
     static Survival bestSurvival(String home, List<Site> sites) {
         return Stream.of(Survival.REGION, Survival.ZONE)
                 .filter(each -> new VoterPlacement(home, each).lack(sites).isEmpty())
                 .findFirst()
-                .orElse(Survival.NONE);
+                .orElse(Survival.NODE);
     }
 
     static List<ResourceKind<?, ?>> kindsOf(List<Component<?>> components) {
@@ -200,7 +204,21 @@ public final class ApplicationFile {
     }
 
     Application application(Set<ResourceId> resources) {
-        return new Application(name, placement.home(), placement.survival().word(), resources);
+        return new Application(name, placement.home(), placement.survival(), resources, grows);
+    }
+
+    /** The existing resources of an application that grows with the cluster add replicas by themselves, so the file leaves that to them. */
+    Declaration asGrown(Declaration declared, JsonNode current) {
+        if (!grows || !current.has(Declaration.SURVIVE)) {
+            return declared;
+        }
+        Survival now = Survival.parse(current.get(Declaration.SURVIVE).asText());
+        return new Declaration(
+                declared.name(),
+                declared.settings(),
+                new VoterPlacement(placement.home(), now).within(residency()),
+                sites,
+                false);
     }
 
     List<Declaration> declarations(ResourceKind<?, ?> kind) {

@@ -1,23 +1,22 @@
 package meridian.node.application;
 
-import static meridian.server.Refusal.Code.NOT_FOUND;
+import static meridian.server.Refusal.Code.CHANGED;
+import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.access.Caller;
 import meridian.access.Permission.Action;
 import meridian.api.Api;
 import meridian.api.ClusterLocks;
@@ -26,14 +25,18 @@ import meridian.api.Denials;
 import meridian.api.Endpoints;
 import meridian.api.Releases;
 import meridian.api.Request;
-import meridian.api.ResourceHandler;
-import meridian.api.ResourceKind;
 import meridian.base.Formats;
 import meridian.cluster.JsonRow;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
 import meridian.cluster.SystemState;
+import meridian.cluster.VoterPlacement;
+import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
 import meridian.node.NodeConfig;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.node.application.ApplicationApi.Run;
@@ -48,39 +51,26 @@ import meridian.server.Tasks;
  * background, and stores its progress, which any node can report. If that node fails, the run ends; each step is either complete or is
  * found again by the next run.
  */
-public final class Applications implements AutoCloseable {
+public final class Applications implements RunningComponent {
     /** The prefix of its system state. */
     public static final String NAME = "applications";
 
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PURGE_INTERVAL = Duration.ofMinutes(10);
     private static final String INVENTORY = "all";
     private static final int RUNS_KEPT = 10;
-    private static final String CONTINUE = " Run the command again to continue.";
 
     private final NodeContext node;
     private final PortCheck ports;
     private final JsonRow<Application[]> row;
+    private final DeletedApplications deleted;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("apply-"));
 
-    /**
-     * @param failed turns the message of an error into a sentence
-     * @param action receives the consumer of what it is waiting for, and returns a result for the user, or an empty text
-     */
-    private record Step(String done, UnaryOperator<String> failed, Function<Consumer<String>, String> action) {
-        static Step note(String text) {
-            return new Step(text, UnaryOperator.identity(), _ -> "");
-        }
-
-        static Step of(ApplicationApi.Verb verb, String label, Consumer<Consumer<String>> work) {
-            return new Step(
-                    verb.word() + "d " + label + ".",
-                    error ->
-                            "Failed to " + verb.word().toLowerCase(Locale.ROOT) + " " + label + ": " + error + CONTINUE,
-                    waits -> {
-                        work.accept(waits);
-                        return "";
-                    });
-        }
+    /** The last step of an apply or a deletion, which is taken only if all others have succeeded. */
+    private enum Ending {
+        SAVES_RESULT,
+        FORGETS_RUNS,
+        FORGETS_APPLICATION
     }
 
     public Applications(NodeContext node, NodeConfig config) {
@@ -88,6 +78,7 @@ public final class Applications implements AutoCloseable {
         this.ports = new PortCheck(node, config);
         node.api().checkPortsWith((wanted, open) -> new DeclaredPorts(ports).add(wanted.path(), wanted, open));
         this.row = inventoryRow(node.state());
+        this.deleted = new DeletedApplications(node.state());
         node.api().findApplicationsWith(id -> inventory().otherOwner("", id));
     }
 
@@ -126,12 +117,15 @@ public final class Applications implements AutoCloseable {
                 .read(
                         ApplicationApi.LIST,
                         (request, _) -> inventory().applications().stream()
-                                .filter(each -> request.may(Releases.PERMISSION, Action.READ, each.name()))
+                                .filter(each -> request.may(Releases.PERMISSION, Action.READ, each.name())
+                                        && !deleted.has(each.name()))
                                 .toArray(Application[]::new));
 
         Endpoints deployers = node.api().forUsersOf(Releases.PERMISSION);
         deployers.read(ApplicationApi.DIFF, (request, file) -> {
-            ApplyPlan plan = plan(request, parse(request, file.text(), false));
+            ApplicationFile parsed = parse(request, file.text(), false);
+            deleted.requireNot(parsed.hasValidName() ? parsed.name() : "");
+            ApplyPlan plan = plan(request, parsed);
             return Stream.concat(
                             plan.residency().differences(),
                             plan.changes().stream().flatMap(ResourceChange::differences))
@@ -162,7 +156,15 @@ public final class Applications implements AutoCloseable {
         });
 
         Endpoints root = node.api().forRoot();
-        root.audited(ApplicationApi.DELETE, this::delete);
+        root.audited(ApplicationApi.DELETE, (request, options) -> delete(request, options, () -> {}));
+        root.audited(ApplicationApi.UNDELETE, this::undelete);
+        root.read(ApplicationApi.DELETED, (_, _) -> deleted.all().toArray(ApplicationApi.Deleted[]::new));
+        Duration kept = node.settings().keepDeleted();
+        node.jobs()
+                .onLeader(
+                        "purge",
+                        kept.isZero() || kept.compareTo(PURGE_INTERVAL) > 0 ? PURGE_INTERVAL : kept,
+                        _ -> purgeExpired());
         root.audited(ApplicationApi.DEPLOYER, (request, name) -> {
             var _ = require(name);
             accounts().createDeployer(request, name);
@@ -179,6 +181,11 @@ public final class Applications implements AutoCloseable {
     }
 
     private Application require(String name) {
+        deleted.requireNot(name);
+        return find(name);
+    }
+
+    private Application find(String name) {
         return inventory().find(name).orElseThrow(() -> Refusal.notFound("application", name));
     }
 
@@ -212,7 +219,8 @@ public final class Applications implements AutoCloseable {
 
     private ApplicationApi.Started apply(Request request, ApplicationApi.Apply options) {
         ApplicationFile file = parse(request, options.text(), options.dev());
-        return start(file.hasValidName() ? file.name() : "", false, () -> {
+        return start(file.hasValidName() ? file.name() : "", Ending.SAVES_RESULT, () -> {
+            deleted.requireNot(file.hasValidName() ? file.name() : "");
             ApplyPlan plan = plan(request, file);
             List<Step> steps = steps(plan, request, options);
             // Claimed before they are created and released after they are deleted, so that an interruption leaves no
@@ -222,61 +230,64 @@ public final class Applications implements AutoCloseable {
         });
     }
 
-    /** Stops the services first, and removes the name last, so that an interrupted deletion can be continued. */
-    private ApplicationApi.Started delete(Request request, ApplicationApi.Delete options) {
+    /** @param precondition runs with the application's lock */
+    private ApplicationApi.Started delete(Request request, ApplicationApi.Delete options, Runnable precondition) {
         String name = options.name();
         request.require(name, Denials.ofOwner(request.user(), "deleting an application"));
-        return start(name, true, () -> {
-            Application application = require(name);
-            List<Step> steps = new ArrayList<>();
-            for (ResourceKind<?, ?> kind :
-                    ApplicationFile.kindsOf(node.report().components()).reversed()) {
-                for (String resource :
-                        ApplyPlan.namesOf(kind, application.resources()).toList()) {
-                    ResourceHandler<?, ?> handler = node.api()
-                            .find(kind)
-                            .orElseThrow(() -> new Refusal(
-                                    NOT_FOUND,
-                                    node.locality().id() + " does not run the component for " + kind.label(resource)
-                                            + "."));
-                    steps.add(
-                            kind.holdsData() && options.keepData()
-                                    ? Step.note("Kept " + kind.label(resource) + ".")
-                                    : Step.of(
-                                            ApplicationApi.Verb.DELETE,
-                                            kind.label(resource),
-                                            _ -> delete(request, handler, resource)));
-                }
+        Refusal.unless(!options.keepData() || !options.purge(), INVALID, "--keep-data and --purge exclude each other.");
+        Duration kept = node.settings().keepDeleted();
+        boolean isFinal = options.purge() || options.keepData() || kept.isZero();
+        return start(name, isFinal ? Ending.FORGETS_APPLICATION : Ending.FORGETS_RUNS, () -> {
+            precondition.run();
+            Deletion deletion = new Deletion(node, request, find(name));
+            if (isFinal) {
+                return deletion.erasing(options.keepData());
             }
-            Optional<Releases<?>> releases = node.api().releases();
-            if (releases.isPresent() && releases.get().hasVolumes(name)) {
-                String volumes = "the volumes of \"" + name + "\"";
-                steps.add(
-                        options.keepData()
-                                ? Step.note("Kept " + volumes + ".")
-                                : Step.of(
-                                        ApplicationApi.Verb.DELETE,
-                                        volumes,
-                                        _ -> releases.get().deleteVolumes(name)));
-            }
-            steps.add(Step.of(
-                    ApplicationApi.Verb.DELETE,
-                    "the users and roles of \"" + name + "\"",
-                    _ -> accounts().delete(request, name)));
+            // A repeated deletion must not replace the file with that of what is left.
+            DeletedApplications.Kept entry = deleted.row(name)
+                    .get()
+                    .orElseGet(() -> new DeletedApplications.Kept(
+                            new Export(node, inventory(), new ApplicationApi.Export(name, false)).text(),
+                            node.environment().clock().unixMillis() + kept.toMillis()));
+            List<Step> steps = deletion.keepingUntil(entry.untilMillis());
+            node.state().update(txn -> deleted.row(name).put(txn, entry));
             return steps;
         });
     }
 
-    private static void delete(Request request, ResourceHandler<?, ?> handler, String name) {
-        if (handler.resource() instanceof Releases<?> releases) {
-            releases.delete(request, name);
-        } else if (handler.resource().find(name).isPresent()) {
-            handler.delete(request, name);
+    private ApplicationApi.Started undelete(Request request, String name) {
+        request.require(name, Denials.ofOwner(request.user(), "bringing back an application"));
+        return start(name, Ending.SAVES_RESULT, () -> {
+            String text = deleted.row(name)
+                    .get()
+                    .orElseThrow(() -> Refusal.notFound("deleted application", name))
+                    .file();
+            ApplyPlan plan = plan(request, parse(request, text, false));
+            List<Step> steps =
+                    new ArrayList<>(steps(plan, request, new ApplicationApi.Apply(text, false, false, false)));
+            steps.addAll(new Deletion(node, request, find(name)).resuming());
+            // From here on it is an ordinary application, so it is not erased if a step fails.
+            node.state().update(deleted.row(name)::delete);
+            return steps;
+        });
+    }
+
+    private void purgeExpired() {
+        if (node.restore().isPending()) {
+            return;
+        }
+        for (ApplicationApi.Deleted each : deleted.all()) {
+            if (each.untilMillis() <= node.environment().clock().unixMillis()) {
+                var _ = delete(
+                        node.api().forwarded(Caller.NODE, "", "Applications/purge"),
+                        new ApplicationApi.Delete(each.name(), false, true),
+                        () -> Refusal.unless(deleted.all().contains(each), CHANGED, "It was brought back meanwhile."));
+            }
         }
     }
 
     /** @param planner runs with the application's lock */
-    private ApplicationApi.Started start(String name, boolean deletes, Supplier<List<Step>> planner) {
+    private ApplicationApi.Started start(String name, Ending ending, Supplier<List<Step>> planner) {
         ClusterLocks.Lock lock = node.api().locks().acquire("application \"" + name + "\"", LOCK_TIMEOUT);
         boolean started = false;
         try {
@@ -288,10 +299,10 @@ public final class Applications implements AutoCloseable {
                     () -> {
                         try (lock) {
                             execute(name, run, steps, lock).ifPresent(result -> {
-                                if (deletes) {
-                                    forget(name);
-                                } else {
-                                    save(name, run.with(State.SUCCEEDED, steps.size(), result));
+                                switch (ending) {
+                                    case SAVES_RESULT -> save(name, run.with(State.SUCCEEDED, steps.size(), result));
+                                    case FORGETS_RUNS -> node.state().update(runsOf(name)::delete);
+                                    case FORGETS_APPLICATION -> forget(name);
                                 }
                             });
                         }
@@ -299,7 +310,7 @@ public final class Applications implements AutoCloseable {
                     threads);
             started = true;
             return new ApplicationApi.Started(
-                    name, run.id(), steps.stream().map(Step::done).toList(), deletes);
+                    name, run.id(), steps.stream().map(Step::done).toList(), ending != Ending.SAVES_RESULT);
         } finally {
             if (!started) {
                 lock.close();
@@ -311,6 +322,7 @@ public final class Applications implements AutoCloseable {
         node.state().update(txn -> {
             row.put(txn, Inventory.of(row.get(txn)).without(name));
             runsOf(name).delete(txn);
+            deleted.row(name).delete(txn);
         });
         node.residencies().delete(ResourceType.APPLICATION.id(name));
     }
@@ -373,7 +385,7 @@ public final class Applications implements AutoCloseable {
             try {
                 lock.requireHeld();
                 result.append(steps.get(i)
-                        .action
+                        .action()
                         .apply(activity -> report(name, run.with(State.RUNNING, done, activity))));
             } catch (RuntimeException e) {
                 if (threads.isShutdown()) {
@@ -386,7 +398,7 @@ public final class Applications implements AutoCloseable {
                         run.with(
                                 State.FAILED,
                                 done,
-                                steps.get(i).failed.apply(Api.errorOf(e).message())));
+                                steps.get(i).failed().apply(Api.errorOf(e).message())));
                 return Optional.empty();
             }
             report(name, run.with(State.RUNNING, done + 1, ""));
@@ -437,9 +449,50 @@ public final class Applications implements AutoCloseable {
         node.state().catchUp();
         return stored.get()
                 .map(run -> run.state() == State.RUNNING && ended.contains(run.id())
-                        ? run.with(State.FAILED, run.done(), ApplicationApi.INTERRUPTED + run.node() + "." + CONTINUE)
+                        ? run.with(
+                                State.FAILED, run.done(), ApplicationApi.INTERRUPTED + run.node() + "." + Step.CONTINUE)
                         : run)
                 .toArray(Run[]::new);
+    }
+
+    /** Their data gains replicas by itself, but more instances cost memory, so those wait for an {@code apply}. */
+    @Override
+    public Optional<ComponentStatus> status() {
+        List<Site> sites = Declaration.sites(node.cluster());
+        if (sites.size() < VoterPlacement.DOMAINS) {
+            return Optional.empty();
+        }
+        long behind = inventory().applications().stream()
+                .filter(each -> each.growsWithCluster()
+                        && !deleted.has(each.name())
+                        && !each.survive().equals(Survival.REGION.word()))
+                .filter(each -> ApplicationFile.bestSurvival(
+                                each.home(),
+                                node.residencies()
+                                        .of(ResourceType.APPLICATION.id(each.name()))
+                                        .allowed(sites))
+                        == Survival.REGION)
+                .count();
+        if (behind == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new ComponentStatus(ComponentStatus.State.READY, behind + " in one region")
+                .with(Problem.warning(
+                        "The services of " + Formats.count(behind, "application") + " cannot use the new regions yet",
+                        "Apply their files again. `meridian app list` shows that they survive no region.")));
+    }
+
+    /** An application whose regions are gone moves to this one, and grows with the cluster from here. */
+    @Override
+    public List<String> continueAlone() {
+        Site self = node.cluster().self();
+        for (Application each : inventory().applications()) {
+            if (node.residencies().of(ResourceType.APPLICATION.id(each.name())).allows(self)) {
+                boolean grows = each.growsWithCluster() || !each.survive().equals(Survival.NONE.word());
+                change(new Application(each.name(), self.region(), Survival.NONE, Set.of(), grows), Set::addAll);
+            }
+        }
+        return List.of();
     }
 
     @Override

@@ -128,9 +128,11 @@ final class ApplyPlan {
             Tree settings = each.settings();
             Optional<String> nameProblem = kind.nameProblem(each.name());
             nameProblem.ifPresent(problem -> file.problems().add(settings, problem));
-            Optional<S> parsed = file.problems().attempt(settings, () -> kind.parse(each));
+            Optional<S> current =
+                    file.hasValidName() && nameProblem.isEmpty() ? resource.find(each.name()) : Optional.empty();
+            Declaration placed = current.isPresent() ? file.asGrown(each, kind.keys(current.get())) : each;
+            Optional<S> parsed = file.problems().attempt(settings, () -> kind.parse(placed));
             if (file.hasValidName()) {
-                Optional<S> current = nameProblem.isEmpty() ? resource.find(each.name()) : Optional.empty();
                 ResourceChange<S> change = new ResourceChange<>(
                         handler,
                         each.name(),

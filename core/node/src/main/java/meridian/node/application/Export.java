@@ -18,6 +18,7 @@ import meridian.api.ResourceKind;
 import meridian.cluster.ResourceId;
 import meridian.cluster.ResourceType;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
 import meridian.component.NodeContext;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Json;
@@ -30,11 +31,19 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         String name = wanted.name();
         Application application = inventory.find(name).orElseGet(this::newApplication);
         ObjectNode file = Json.object().put("name", name);
-        ObjectNode inherited =
-                Json.object().put(Declaration.HOME, application.home()).put(Declaration.SURVIVE, application.survive());
+        ObjectNode inherited = Json.object()
+                .put(Declaration.HOME, application.home())
+                .put(
+                        Declaration.SURVIVE,
+                        application.growsWithCluster()
+                                ? Declaration.written(Survival.NODE, node.cluster())
+                                : application.survive());
         ObjectNode residency = ResidencyKeys.write(node.residencies().of(ResourceType.APPLICATION.id(name)));
         inherited.setAll(residency);
         file.setAll(inherited);
+        if (application.growsWithCluster()) {
+            file.remove(Declaration.SURVIVE);
+        }
         List<ResourceGrant> implied = AccountKind.defaults(node.report().components(), name);
         List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
         Set<ResourceId> parts = kinds.stream()
@@ -81,8 +90,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         }
         List<Site> sites = Declaration.awaitSites(node.cluster());
         String home = sites.getFirst().region();
-        return new Application(
-                wanted.name(), home, ApplicationFile.bestSurvival(home, sites).word(), Set.of());
+        Survival best = ApplicationFile.bestSurvival(home, sites);
+        return new Application(wanted.name(), home, best, Set.of(), best == Survival.NODE);
     }
 
     private <S> Map<String, ObjectNode> read(ResourceHandler<S, ?> handler, Set<ResourceId> parts) {
