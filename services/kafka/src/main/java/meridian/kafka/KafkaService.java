@@ -112,6 +112,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private volatile String rack = "";
     private volatile AllowedClients clients;
     private volatile boolean isStarting;
+    private volatile @Nullable Process starting;
+
+    /** While the cluster gives up its other members, this is the list with which the broker must start. */
+    private volatile @Nullable BrokerMap alone;
+
     private volatile String causeOfFailure = "";
 
     private KafkaService(KafkaComponentConfig config, NodeContext node) {
@@ -170,6 +175,10 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
             used.countDown();
         }
         updateLinks();
+        BrokerProcess process = launched;
+        if (process != null) {
+            brokers.ifPresent(process::setBrokers);
+        }
         if (running().isPresent()
                 && brokers.filter(map -> map.succeedsController(place.id())).isPresent()) {
             LOG.info("Restarting the Kafka broker as a controller");
@@ -341,6 +350,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         next.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
         BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
         launched = started;
+        starting = process;
+        started.setBrokers(registry.read().orElse(brokers));
         // The node does not write to a folder in which the sandboxed broker can create links.
         if (started.call(
                         BrokerApi.REPAIR_FILE,
@@ -357,7 +368,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
                 next.tls.clients().isPresent(),
-                recovery.isEnabled() ? recovery.mark(isFormatted ? folderProperty("directory.id") : "") : null);
+                recovery.isEnabled() ? recovery.mark(isFormatted ? folderProperty("directory.id") : "") : null,
+                brokers.equals(alone));
 
         if (!isFormatted) {
             started.format(launch);
@@ -552,6 +564,55 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return running.isEmpty() || running.get().isJoining()
                 ? List.of("the broker of " + place.id() + " is not ready yet")
                 : running.get().decommission().pending(brokers.get(), member.name());
+    }
+
+    @Override
+    public List<String> lossesWhenAlone() {
+        return registry.read().isEmpty()
+                ? List.of()
+                : List.of("The messages and consumer offsets of topics that had not reached " + place.id()
+                        + ", and all partitions without a replica there.");
+    }
+
+    @Override
+    public List<String> continueAlone() throws InterruptedException, ExecutionException {
+        Optional<BrokerMap.Entry> own = registry.read().map(map -> map.brokers().get(place.id()));
+        if (own.isEmpty() || !own.get().started()) {
+            return List.of();
+        }
+        BrokerMap wanted = alone;
+        if (wanted == null) {
+            wanted = registry.require().only(place.id(), uuid());
+            BrokerMap next = wanted;
+            alone = next;
+            try {
+                registry.change(_ -> next);
+            } catch (SystemState.Unavailable e) {
+                alone = null;
+                throw e;
+            }
+        }
+        Prepared last = prepared;
+        if (last != null && !last.brokers.secret().equals(wanted.secret())) {
+            restartNow();
+            return List.of("the broker");
+        }
+        Optional<RunningBroker> running = running();
+        if (running.isEmpty() || !running.get().takeOver(own.get().id())) {
+            return List.of(running.isEmpty() ? "the broker" : "the partitions");
+        }
+        alone = null;
+        return List.of();
+    }
+
+    /** A broker that is starting waits for the other controllers without end. */
+    private void restartNow() {
+        Process process = starting;
+        if (running().isPresent()) {
+            restart();
+        } else if (isStarting && process != null) {
+            process.destroyForcibly();
+        }
     }
 
     @Override

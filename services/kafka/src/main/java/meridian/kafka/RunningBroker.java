@@ -1,5 +1,7 @@
 package meridian.kafka;
 
+import static java.util.stream.Collectors.joining;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import meridian.kafka.feed.FeedRegistry;
 import meridian.kafka.feed.Feeds;
 import meridian.kafka.membership.BrokerMap;
 import meridian.kafka.placement.Decommission;
+import meridian.kafka.placement.LastBroker;
 import meridian.kafka.placement.Rebalance;
 import meridian.kafka.placement.ReplicationFactor;
 import meridian.kafka.placement.TopicResidency;
@@ -141,6 +144,14 @@ public final class RunningBroker implements Supervisor.Instance {
 
     ReplicationFactor replication() {
         return replication;
+    }
+
+    /** Returns whether this broker serves all its partitions alone. */
+    boolean takeOver(int id) throws InterruptedException, ExecutionException {
+        try (AdminLease lease = new AdminLease(Admin.create(client))) {
+            replication.startOver(lease.admin());
+            return new LastBroker(lease.admin(), id).takeOver();
+        }
     }
 
     private void updateLags() throws InterruptedException, ExecutionException {

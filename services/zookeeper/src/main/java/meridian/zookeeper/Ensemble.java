@@ -34,20 +34,10 @@ record Ensemble(String secret, Map<String, Server> servers, int lastId, Membersh
         return ensemble.with(new Membership(0, ensemble.addresses(), ensemble.ids(voters)));
     }
 
-    /** A node that has lost its disk gets a new id, so it does not inherit a vote. */
+    /** A node that has lost its disk gets a new id, so it does not inherit a vote. One that has moved keeps its id. */
     Ensemble register(String node, String address, String disk) {
         Server known = servers.get(node);
-        boolean same =
-                known != null && known.address.equals(address) && (known.disk.isEmpty() || known.disk.equals(disk));
-        if (known != null
-                && !same
-                && known.disk.equals(disk)
-                && membership.voters().equals(Set.of(known.id))) {
-            // The only voter has a new address, as after a restart of `meridian dev`.
-            return found(secret, Map.of(node, address), Set.of(node), lastId)
-                    .asRecovery()
-                    .register(node, address, disk);
-        }
+        boolean same = known != null && (known.disk.isEmpty() || known.disk.equals(disk));
         int id = known != null && same
                 ? known.id
                 : IntStream.range(lastId, lastId + ID_MAX)

@@ -199,16 +199,15 @@ final class RunningZooKeeper implements RunningComponent {
 
     private void launch(Ensemble ensemble) {
         Ensemble.Server server = Objects.requireNonNull(ensemble.servers().get(self));
-        if (process.map(ServerProcess::launch)
-                .filter(old -> old.id() != server.id() || !old.secret().equals(ensemble.secret()))
-                .isPresent()) {
+        Map<Integer, String> addresses = new TreeMap<>(ensemble.membership().addresses());
+        addresses.replaceAll(ensemble.addresses()::getOrDefault);
+        addresses.put(server.id(), server.address());
+        if (process.isPresent() && isOutdated(process.get().launch(), ensemble, server, addresses)) {
             process.orElseThrow().close();
             process = Optional.empty();
             servedNanos = node.environment().ticker().nanos();
         }
         if (process.isEmpty() && ensemble.mayStart(server)) {
-            Map<Integer, String> addresses = new TreeMap<>(ensemble.membership().addresses());
-            addresses.put(server.id(), server.address());
             Optional<TlsFiles> nodeTls = node.settings().peerTls();
             process = Optional.of(new ServerProcess(
                     node,
@@ -226,6 +225,16 @@ final class RunningZooKeeper implements RunningComponent {
                             TlsPaths.of(config.port().tls()),
                             TlsPaths.of(nodeTls))));
         }
+    }
+
+    /** A leader tells its followers where a server has moved. Without one, a restart does. */
+    private boolean isOutdated(
+            ServerApi.Launch launch, Ensemble ensemble, Ensemble.Server server, Map<Integer, String> addresses) {
+        boolean hasMoved = launch.initial().addresses().entrySet().stream()
+                .anyMatch(each -> !each.getValue().equals(addresses.getOrDefault(each.getKey(), each.getValue())));
+        return launch.id() != server.id()
+                || !launch.secret().equals(ensemble.secret())
+                || (hasMoved && servingIds().isEmpty());
     }
 
     private void open(ServerProcess server) throws InterruptedException, ExecutionException {
@@ -318,6 +327,27 @@ final class RunningZooKeeper implements RunningComponent {
                                 .isPresent()
                 ? List.of("its vote, which needs a majority of the other voters: see meridian zk servers")
                 : List.of();
+    }
+
+    @Override
+    public List<String> lossesWhenAlone() {
+        return ensembles.current().isPresent()
+                ? List.of("The changes of znodes that had not reached " + self + ", and all sessions of ZooKeeper.")
+                : List.of();
+    }
+
+    @Override
+    public List<String> continueAlone() {
+        Optional<Ensemble> ensemble = ensembles.current();
+        if (ensemble.isEmpty()) {
+            return List.of();
+        }
+        if (ensemble.get().membership().voters().size() > 1 || !ensemble.get().isVoter(self)) {
+            ensembles.recover(self);
+        } else if (own().isServing()) {
+            return List.of();
+        }
+        return List.of("its server");
     }
 
     @Override

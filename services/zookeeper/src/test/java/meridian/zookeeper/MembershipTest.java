@@ -26,8 +26,10 @@ class MembershipTest {
                 .register("n1", "a:1", "disk")
                 .register("n1", "a:2", "disk");
 
-        assertThat(moved.membership())
-                .isEqualTo(new Membership(0, Map.of(moved.survivor(), "a:2"), Set.of(moved.survivor())));
+        Ensemble.Server server = new Ensemble.Server(1, "a:2", "disk");
+        assertThat(moved.servers()).containsEntry("n1", server);
+        assertThat(moved.isVoter("n1")).isTrue();
+        assertThat(moved.mayStart(server)).isTrue();
     }
 
     @ParameterizedTest

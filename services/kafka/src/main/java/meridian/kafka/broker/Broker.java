@@ -38,6 +38,7 @@ import meridian.kafka.InternalTopics;
 import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.membership.BrokerMap;
 import meridian.kafka.patch.ClientGuard;
+import meridian.kafka.patch.ControllerAddresses;
 import meridian.kafka.patch.KafkaPatches;
 import meridian.kafka.patch.RequestQueue;
 import meridian.kafka.patch.RetriedBatches;
@@ -253,9 +254,10 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Starts the controller, if this node has one, and the replication of the metadata log. */
-    void startQuorum() {
+    void startQuorum(ControllerAddresses addresses) {
         controller.ifPresent(ControllerServer::startup);
         shared.startForBroker();
+        addresses.install(shared.raftManager().client());
     }
 
     /** Returns the first committed metadata that meets the condition. That requires a majority of the controllers. */

@@ -39,6 +39,7 @@ public final class BrokerApi {
             new Method<>("read-messages", Topics.Read.class, Topics.Page.class);
     public static final Method<Topics.Fetch, Topics.Fetched> FETCH =
             new Method<>("fetch", Topics.Fetch.class, Topics.Fetched.class);
+    static final Method<BrokerMap, Boolean> SET_BROKERS = new Method<>("set-brokers", BrokerMap.class, Boolean.class);
     static final Method<Boolean, Boolean> STOP = new Method<>("stop", Boolean.class, Boolean.class);
 
     static final Method<SimulatedLinks.Shapes, Boolean> SET_LINKS =
@@ -83,6 +84,7 @@ public final class BrokerApi {
      * @param brokers the {@link BrokerMap} as JSON
      * @param client settings for a superuser client of this broker
      * @param diskReserve in bytes
+     * @param isAlone whether to remove all other controllers from the quorum, without their consent
      * @param mark null while the cluster's feature level does not allow the repair of damaged replicas
      */
     public record Launch(
@@ -93,5 +95,6 @@ public final class BrokerApi {
             long diskReserve,
             boolean shapingAllowed,
             boolean hasClientTls,
-            MetadataCheck.@Nullable Mark mark) {}
+            MetadataCheck.@Nullable Mark mark,
+            boolean isAlone) {}
 }

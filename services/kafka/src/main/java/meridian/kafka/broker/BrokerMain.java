@@ -26,6 +26,7 @@ import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.feed.Feeds;
 import meridian.kafka.membership.BrokerMap;
 import meridian.kafka.patch.ClientGuard;
+import meridian.kafka.patch.ControllerAddresses;
 import meridian.kafka.repair.Damage;
 import meridian.kafka.repair.Election;
 import meridian.kafka.repair.LocalReplicas;
@@ -37,6 +38,7 @@ import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
+import org.apache.kafka.raft.DynamicVoters;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of Kafka's process: the broker, the delay relay and the feeds. {@link BrokerProcess} controls it. */
@@ -54,6 +56,7 @@ public final class BrokerMain implements BrokerContext {
 
     private final ClientGuard guard = new ClientGuard(this);
     private final SimulatedLinks links = new SimulatedLinks();
+    private final ControllerAddresses controllers = new ControllerAddresses();
     private final CountDownLatch closing = new CountDownLatch(1);
 
     private volatile @Nullable Broker broker;
@@ -70,6 +73,7 @@ public final class BrokerMain implements BrokerContext {
         node.perform(BrokerApi.FORMAT, this::format);
         node.perform(BrokerApi.START, this::start);
         node.perform(BrokerApi.SET_LINKS, links::set);
+        node.perform(BrokerApi.SET_BROKERS, controllers::set);
         node.perform(BrokerApi.REFUSE_CLIENTS, guard::refuseAll);
         node.perform(BrokerApi.ALLOW_CLIENTS, guard::allow);
         node.perform(BrokerApi.SET_RESIDENCIES, table -> residencies = table);
@@ -120,7 +124,15 @@ public final class BrokerMain implements BrokerContext {
         if (mark != null) {
             started.compareLogs();
         }
-        started.startQuorum();
+        if (launch.isAlone()) {
+            String voter = started.identity().broker() + "@" + launch.brokers().controllers() + ":"
+                    + started.identity().directory();
+            new MetadataCheck(Machine.disk(), folder)
+                    .appendVoters(
+                            DynamicVoters.parse(voter).toVoterSet(BrokerSettings.CONTROLLERS),
+                            Machine.clock().unixMillis());
+        }
+        started.startQuorum(controllers);
         if (mark != null && launch.brokers().of(launch.node()).started()) {
             StartCheck check = new StartCheck(
                     Machine.disk(), folder, started.identity(), Machine.clock().unixMillis());

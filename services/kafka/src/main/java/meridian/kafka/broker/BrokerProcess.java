@@ -14,11 +14,13 @@ import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
 import meridian.kafka.TopicKind;
 import meridian.kafka.feed.Feeds;
+import meridian.kafka.membership.BrokerMap;
 import meridian.server.ChildJvm;
 import meridian.server.HandshakeSigner;
 import meridian.server.PipeRpc;
 import meridian.server.sandbox.Sandbox;
 import meridian.store.feed.FeedStore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ public final class BrokerProcess implements AutoCloseable {
     private final AccessFeed access;
     private SimulatedLinks.Shapes sentLinks = SimulatedLinks.Shapes.NONE;
 
+    private @Nullable BrokerMap sentBrokers;
     private volatile Broker.Load lastLoad = Broker.Load.UNKNOWN;
 
     public BrokerProcess(Process process, NodeContext node, FeedStore feeds, HandshakeSigner signer) {
@@ -92,6 +95,14 @@ public final class BrokerProcess implements AutoCloseable {
                     .orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .handle((_, failure) -> failure == null ? shapes : sentLinks)
                     .join();
+        }
+    }
+
+    /** Tells it where the other controllers are. It does not block. */
+    public synchronized void setBrokers(BrokerMap brokers) {
+        if (!brokers.equals(sentBrokers)) {
+            sentBrokers = brokers;
+            var _ = broker.call(BrokerApi.SET_BROKERS, brokers);
         }
     }
 

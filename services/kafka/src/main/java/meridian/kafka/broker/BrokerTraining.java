@@ -94,7 +94,8 @@ public final class BrokerTraining {
                 0,
                 false,
                 false,
-                MetadataCheck.Mark.NONE);
+                MetadataCheck.Mark.NONE,
+                false);
         BrokerMain broker = new BrokerMain(new PipeRpc(OutputStream.nullOutputStream()));
         broker.format(launch);
         broker.start(launch);

@@ -43,7 +43,7 @@ public record BrokerMap(String id, String secret, boolean founded, SortedMap<Str
             return new Entry(id, directory, newAddress, founder, controller, started);
         }
 
-        Address controllerAddress() {
+        public Address controllerAddress() {
             Address broker = Address.parse(address);
             return new Address(broker.host(), broker.port() + 1);
         }
@@ -109,6 +109,17 @@ public record BrokerMap(String id, String secret, boolean founded, SortedMap<Str
         SortedMap<String, Entry> rest = new TreeMap<>(brokers);
         rest.remove(node);
         return new BrokerMap(id, secret, founded, rest);
+    }
+
+    /** Returns the map in which this node is the only broker and controller. The new secret keeps the others out. */
+    public BrokerMap only(String node, String newSecret) {
+        Entry own = of(node);
+        return new BrokerMap(
+                id,
+                newSecret,
+                true,
+                new TreeMap<>(
+                        Map.of(node, new Entry(own.id, own.directory, own.address, own.founder, true, own.started))));
     }
 
     public Entry of(String node) {

@@ -176,13 +176,28 @@ public final class ReplicationFactor {
         return found;
     }
 
+    /** Returns to the state of a single broker, from which the factor is raised as brokers join. */
+    public void startOver(Admin admin) throws InterruptedException, ExecutionException {
+        if (!configured.contains(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)) {
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), minInSync(1)))
+                    .all()
+                    .get();
+        }
+        node.state().update(txn -> row.put(txn, new Goal(1, 1, true)));
+    }
+
+    private static Collection<AlterConfigOp> minInSync(int replicas) {
+        return List.of(new AlterConfigOp(
+                new ConfigEntry(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(replicas)),
+                AlterConfigOp.OpType.SET));
+    }
+
     /** Sets the default of all brokers, and the setting of those internal topics that have their own. */
     private void raiseMinInSync(Admin admin) throws InterruptedException, ExecutionException {
         if (configured.contains(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)) {
             return;
         }
-        Collection<AlterConfigOp> two = List.of(new AlterConfigOp(
-                new ConfigEntry(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2"), AlterConfigOp.OpType.SET));
+        Collection<AlterConfigOp> two = minInSync(2);
         Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
         changes.put(new ConfigResource(ConfigResource.Type.BROKER, ""), two);
         withSingleReplicaSetting(

@@ -75,6 +75,11 @@ final class LogReader {
         return new LogScan(end, flaw, null);
     }
 
+    /** Returns the leader epoch of the last valid batch that was read, or -1. */
+    int lastEpoch() {
+        return epoch;
+    }
+
     /** Returns whether a file consists of valid batches, and has at least one. */
     boolean isIntact(Path file) {
         Window window = new Window(file);

@@ -3,6 +3,7 @@ package meridian.kafka.repair;
 import static meridian.server.Refusal.Code.REFUSED;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -13,6 +14,8 @@ import meridian.kafka.repair.LogScan.Flaw;
 import meridian.server.Json;
 import meridian.server.Refusal;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.raft.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,8 @@ public final class MetadataCheck {
             new PartitionId("__cluster_metadata", Uuid.METADATA_TOPIC_ID.toString(), 0);
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataCheck.class);
-    private static final Pattern SNAPSHOT = Pattern.compile("(0\\d{19})-\\d{10}\\.checkpoint");
+    private static final Pattern SNAPSHOT = Pattern.compile("(0\\d{19})-(\\d{10})\\.checkpoint");
+    private static final int VOTERS_BYTES_MAX = 4096;
     private static final String VOTE = "quorum-state";
 
     private final Disk disk;
@@ -83,6 +87,33 @@ public final class MetadataCheck {
                             + " see \"Damaged files\" in the Kafka reference");
         }
         return files.damage();
+    }
+
+    /**
+     * Replaces the voters of the quorum, without the consent of the present ones. Kafka uses the last set of voters in its log, also one
+     * that is not committed. It gets a segment of its own, so that the change is atomic.
+     */
+    public void appendVoters(VoterSet voters, long nowMillis) {
+        LogReader reader = new LogReader(files, Integer.MAX_VALUE, _ -> {});
+        LogScan log = reader.from(0);
+        if (log.flaw() != null) {
+            files.cutAt(log.flaw());
+        }
+        long end = log.end();
+        int epoch = reader.lastEpoch();
+        for (Path file : disk.list(files.path())) {
+            Matcher name = SNAPSHOT.matcher(String.valueOf(file.getFileName()));
+            if (name.matches() && Long.parseLong(name.group(1)) >= end) {
+                end = Long.parseLong(name.group(1));
+                epoch = Math.max(epoch, Integer.parseInt(name.group(2)));
+            }
+        }
+        ByteBuffer batch = MemoryRecords.withVotersRecord(
+                        end, nowMillis, epoch, ByteBuffer.allocate(VOTERS_BYTES_MAX), voters.toVotersRecord((short) 0))
+                .buffer();
+        byte[] bytes = new byte[batch.remaining()];
+        batch.get(bytes);
+        disk.replace(files.file(end, LogFolder.LOG), bytes);
     }
 
     private Optional<Flaw> findFlaw(long committed) {

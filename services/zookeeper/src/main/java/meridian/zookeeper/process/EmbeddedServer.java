@@ -11,6 +11,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Bytes;
@@ -122,7 +124,7 @@ record EmbeddedServer(
                 .filter(line -> line.startsWith(dynamic))
                 .map(line -> file.resolveSibling(line.substring(line.lastIndexOf('/') + 1)))
                 .filter(own -> Bytes.wrap(disk.read(own)).toUtf8().contains("server." + launch.id() + "="))
-                .map(own -> dynamic + own)
+                .map(own -> dynamic + withCurrentAddresses(own, launch.initial()))
                 .findFirst()
                 .orElse(String.join("\n", launch.initial().lines()));
         disk.replace(
@@ -142,6 +144,22 @@ record EmbeddedServer(
         QuorumPeerConfig config = new QuorumPeerConfig();
         config.parse(file.toString());
         return config;
+    }
+
+    /** Rewrites the addresses in a file of members. If a majority has moved, there is no leader that could change them. */
+    private static Path withCurrentAddresses(Path file, Membership known) {
+        String before = Bytes.wrap(Machine.disk().read(file)).toUtf8();
+        String after = before;
+        for (String line : known.lines()) {
+            String server = line.substring(0, line.indexOf('=') + 1);
+            after = after.replaceFirst(
+                    "(?m)^" + Pattern.quote(server) + ".*(?=:(participant|observer))",
+                    Matcher.quoteReplacement(line.substring(0, line.lastIndexOf(':'))));
+        }
+        if (!after.equals(before)) {
+            Machine.disk().replace(file, Bytes.utf8(after).array());
+        }
+        return file;
     }
 
     /** ZooKeeper would skip truncated snapshots, and might start empty. */
