@@ -218,6 +218,9 @@ final class Controller {
                     .ifPresent(nodes ->
                             LOG.info("Moving database {} from {} to {}", database.name(), database.nodes(), nodes));
         }
+        host.catalog()
+                .purge(each ->
+                        each.untilMillis() <= host.node().environment().clock().unixMillis());
         host.catalog().tombstones().forEach((id, done) -> {
             if (!done) {
                 Archive.of(host.node(), id).ifPresent(archive -> archive.deleteAll(""));

@@ -264,6 +264,19 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 !catalog.isRestoreSource(catalog.require(name).id()),
                 REFUSED,
                 "Another database is being restored from its backups.");
-        catalog.delete(name);
+        Duration kept = host.node().settings().keepDeleted();
+        // Its residency ends with it, after which nothing would keep its archive within those regions.
+        if (kept.isZero() || host.residencyOf(name).restricts()) {
+            catalog.delete(name);
+            purge(name);
+        } else {
+            catalog.retain(name, host.node().environment().clock().unixMillis(), kept);
+        }
+    }
+
+    @Override
+    public void purge(String name) {
+        host.node().state().catchUp();
+        catalog.purge(each -> each.database().name().equals(name));
     }
 }

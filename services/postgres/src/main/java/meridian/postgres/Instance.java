@@ -448,8 +448,10 @@ final class Instance implements AutoCloseable {
 
     private void initialize() {
         Database.Origin origin = database.origin();
-        announce(origin == null ? "initializing" : "restoring");
-        if (origin == null) {
+        announce(origin != null ? "restoring" : database.upgradedFrom() != null ? "upgrading" : "initializing");
+        if (database.upgradedFrom() != null) {
+            host.upgrades().initialize(database, data);
+        } else if (origin == null) {
             data.initialize(database);
         } else {
             new Restore(

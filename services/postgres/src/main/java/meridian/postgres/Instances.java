@@ -2,6 +2,7 @@ package meridian.postgres;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,12 +10,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import meridian.cluster.Residency;
 import meridian.cluster.ResourceId;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.catalog.Retained;
 import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Backends;
@@ -34,6 +37,7 @@ final class Instances implements AutoCloseable {
     private final Pools pools;
     private final Router router;
     private final Peers peers;
+    private final Upgrades upgrades;
     private final Map<String, Instance> running = new ConcurrentHashMap<>();
 
     /** Why an instance could not be created, by the database's id. */
@@ -51,6 +55,7 @@ final class Instances implements AutoCloseable {
                         : require(request.database()).admission().admit(request));
         this.router = new Router(node, catalog, backends);
         this.peers = new Peers(node.cluster(), this);
+        this.upgrades = new Upgrades(node.cluster(), this);
     }
 
     NodeContext node() {
@@ -79,6 +84,22 @@ final class Instances implements AutoCloseable {
 
     Peers peers() {
         return peers;
+    }
+
+    Upgrades upgrades() {
+        return upgrades;
+    }
+
+    /** Returns the logical slots of this node's primaries that no client uses, and that keep much WAL or have lost it. */
+    List<SqlApi.Slot> deadSlots() {
+        List<SqlApi.Slot> slots = new ArrayList<>();
+        for (Instance instance : running.values()) {
+            if (instance.primary().isPresent()
+                    && !instance.status().report().slots().isEmpty()) {
+                slots.addAll(Slots.dead(instance.data()));
+            }
+        }
+        return slots;
     }
 
     List<Installation> installations() {
@@ -122,7 +143,15 @@ final class Instances implements AutoCloseable {
 
     /** This node must have caught up with the store since it started: it may have been fenced in an epoch that it has not applied again. */
     void reconcile() {
-        for (Database database : catalog.all()) {
+        // In this order, since a database is upgraded from the files of a stopped one.
+        List<Database> all = catalog.all();
+        List<String> retained =
+                catalog.retained().stream().map(each -> each.database().id()).toList();
+        retained.forEach(this::stop);
+        for (Database database : all) {
+            if (retained.contains(database.id())) {
+                continue;
+            }
             if (!database.hosts().contains(node.links().self().name())) {
                 remove(database.id());
             } else if (!running.containsKey(database.id())) {
@@ -134,9 +163,7 @@ final class Instances implements AutoCloseable {
 
     private void start(Database database) {
         try {
-            DataDirectory.delete(
-                    TrialRestores.folder(folder(database.id())),
-                    node.environment().disk());
+            deleteScratch(database.id());
             running.put(database.id(), new Instance(this, database, open(database, folder(database.id()))));
             errors.remove(database.id());
         } catch (PostgresException | UncheckedIOException e) {
@@ -145,29 +172,48 @@ final class Instances implements AutoCloseable {
     }
 
     DataDirectory open(Database database, Path folder) {
-        Installation installation = installations().stream()
-                .filter(each -> each.major() == database.major())
-                .findFirst()
-                .orElseThrow(() -> new PostgresException("PostgreSQL " + database.major() + " is not installed"));
         return new DataDirectory(
-                folder, database.password(), installation, config, node.environment(), node.sandboxes());
+                folder,
+                database.password(),
+                installation(database.major()),
+                config,
+                node.environment(),
+                node.sandboxes());
+    }
+
+    Installation installation(int major) {
+        return installations().stream()
+                .filter(each -> each.major() == major)
+                .findFirst()
+                .orElseThrow(() -> new PostgresException("PostgreSQL " + major + " is not installed"));
+    }
+
+    private void stop(String id) {
+        errors.remove(id);
+        upgrades.cancelCheck(id);
+        Optional.ofNullable(running.remove(id)).ifPresent(Instance::close);
     }
 
     private void remove(String id) {
-        errors.remove(id);
-        Optional.ofNullable(running.remove(id)).ifPresent(Instance::close);
-        DataDirectory.delete(
-                TrialRestores.folder(folder(id)), node.environment().disk());
+        stop(id);
+        deleteScratch(id);
         DataDirectory.delete(folder(id), node.environment().disk());
     }
 
-    private Path folder(String id) {
+    private void deleteScratch(String id) {
+        DataDirectory.delete(
+                TrialRestores.folder(folder(id)), node.environment().disk());
+        DataDirectory.delete(Upgrades.scratch(folder(id)), node.environment().disk());
+    }
+
+    Path folder(String id) {
         return node.folder().resolve("postgres").resolve(id);
     }
 
     @Override
     public void close() {
         pools.close();
+        running.keySet().forEach(upgrades::cancelCheck);
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("postgres-stop"))) {
             running.values().forEach(instance -> threads.execute(instance::close));
         }
@@ -179,7 +225,7 @@ final class Instances implements AutoCloseable {
 
     /** Returns the ids of the databases that have a folder on this node. */
     List<ResourceId> stored() {
-        return catalog().all().stream()
+        return Stream.concat(catalog.all().stream(), catalog.retained().stream().map(Retained::database))
                 .filter(each -> node.environment().disk().exists(folder(each.id())))
                 .map(each -> DatabaseKind.KIND.id(each.name()))
                 .toList();

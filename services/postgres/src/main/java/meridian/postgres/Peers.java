@@ -158,7 +158,8 @@ final class Peers {
                             .map(row -> new SqlApi.TableRows(row.getFirst(), Long.parseLong(row.getLast())))
                             .toList(),
                     sql.values(
-                            "SELECT datname FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1', current_database()) ORDER BY 1 LIMIT 100"));
+                            "SELECT datname FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1', current_database()) ORDER BY 1 LIMIT 100"),
+                    Slots.dead(data));
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
+import meridian.base.Randomness;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Residency;
@@ -43,7 +44,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-    private static final int INITIAL_TIMELINE = 1;
+    static final int INITIAL_TIMELINE = 1;
 
     /** For a database from another cluster, whose regions this one may lack. */
     Spec adapt(String name, Spec spec, int major) {
@@ -178,6 +179,10 @@ record Provisioning(Instances host) implements Frontend.Servers {
         }
     }
 
+    static String newId(String name, Randomness randomness) {
+        return "%s-%08x".formatted(name, (int) randomness.nextLong());
+    }
+
     static void requireValid(String name) {
         Refusal.unless(
                 NAME.matcher(name).matches(),
@@ -224,8 +229,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
                         "No node has PostgreSQL" + (wanted == null ? "" : " " + wanted) + ". " + Installation.ADVICE));
         List<String> nodes = new Placer(host.node().cluster(), host.catalog().all(), version.getValue(), residency)
                 .require(spec, List.of());
-        String id = "%s-%08x".formatted(request.name(), (int)
-                host.node().environment().randomness().nextLong());
+        String id = newId(request.name(), host.node().environment().randomness());
         // A recovery ends with a timeline of its own.
         Topology topology = Topology.after(origin == null ? INITIAL_TIMELINE : origin.timeline() + 1);
         return new Database(

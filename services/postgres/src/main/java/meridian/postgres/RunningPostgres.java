@@ -57,6 +57,8 @@ final class RunningPostgres implements RunningComponent {
     private volatile List<Job> jobs = List.of();
     private volatile Optional<Controller> controller = Optional.empty();
 
+    private volatile List<SqlApi.Slot> deadSlots = List.of();
+
     /** Empty until the first survey. */
     private volatile Optional<List<Health>> surveyed = Optional.empty();
 
@@ -95,6 +97,7 @@ final class RunningPostgres implements RunningComponent {
     private void activate() {
         if (controller.isPresent()
                 || (instances.catalog().all().isEmpty()
+                        && instances.catalog().retained().isEmpty()
                         && instances.catalog().tombstones().isEmpty())) {
             return;
         }
@@ -107,7 +110,9 @@ final class RunningPostgres implements RunningComponent {
                             node.jobs().every("connections", INTERVAL.dividedBy(2), frontend::update),
                             node.jobs().every("pools", INTERVAL, instances.pools()::update),
                             node.jobs().every("tunnels", INTERVAL.multipliedBy(2), instances.backends()::probe),
-                            node.jobs().every("survey", INTERVAL, this::survey))
+                            node.jobs().every("survey", INTERVAL, this::survey),
+                            node.jobs()
+                                    .every("slots", INTERVAL.multipliedBy(10), () -> deadSlots = instances.deadSlots()))
                     : List.of();
             trigger();
         }
@@ -220,6 +225,10 @@ final class RunningPostgres implements RunningComponent {
                     "A PostgreSQL replica on " + node.links().self() + " was damaged, and was rebuilt",
                     "The node's log has the cause. Check that machine's disk and memory."));
         }
+        for (SqlApi.Slot slot : deadSlots) {
+            status = status.with(Slots.problem(
+                    slot, node.links().self(), !node.access().state().enabled()));
+        }
         if (instances.pools().anyFails()) {
             status = status.with(Problem.warning(
                     "PgBouncer fails on " + node.links().self(),
@@ -311,6 +320,16 @@ final class RunningPostgres implements RunningComponent {
                 .filter(_ -> member.equals(node.links().self()))
                 .map(each -> "the replica of database " + each.name())
                 .toList();
+    }
+
+    @Override
+    public List<String> lossesWhenAlone() {
+        return new LastReplicas(instances).losses();
+    }
+
+    @Override
+    public List<String> continueAlone() {
+        return instances.config().enabled() ? new LastReplicas(instances).continueAlone() : List.of();
     }
 
     @Override

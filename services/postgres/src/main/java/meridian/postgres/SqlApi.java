@@ -46,6 +46,34 @@ public final class SqlApi {
             "Requests a base backup, and returns the number of the request.",
             Long.class);
 
+    public static final ApiCall<ApiCall.None, Deleted[]> DELETED = ApiCall.of(
+            "GET deleted-databases", "Lists the deleted and upgraded databases whose files are kept.", Deleted[].class);
+
+    public static final ApiCall<String, Boolean> UNDELETE = ApiCall.named(
+            "POST databases/{name}/undelete",
+            "Brings back the database of this name that was deleted last, with its backups.",
+            Boolean.class);
+
+    public static final ApiCall<String, Boolean> PURGE = ApiCall.named(
+            "POST databases/{name}/purge",
+            "Erases the deleted databases of this name, and the versions before an upgrade.",
+            Boolean.class);
+
+    public static final ApiCall<CheckUpgrade, Rehearsal> CHECK_UPGRADE = new ApiCall<>(
+            "POST databases/{name}/check-upgrade",
+            "Upgrades a temporary copy of a database. Repeat it with the same id until it has ended.",
+            CheckUpgrade.class,
+            Rehearsal.class);
+
+    public static final ApiCall<Upgrade, Boolean> UPGRADE = new ApiCall<>(
+            "POST databases/{name}/upgrade",
+            "Stops a database, and begins to upgrade a copy that takes its place.",
+            Upgrade.class,
+            Boolean.class);
+
+    public static final ApiCall<String, Boolean> REVERT = ApiCall.named(
+            "POST databases/{name}/revert", "Returns to a database as it was before its upgrade.", Boolean.class);
+
     private SqlApi() {}
 
     /** A new database. Null stands for the default. */
@@ -145,7 +173,32 @@ public final class SqlApi {
             long bytes,
             List<String> pendingRestart,
             List<TableRows> tables,
-            @Nullable List<String> otherDatabases) {}
+            @Nullable List<String> otherDatabases,
+            @Nullable List<Slot> deadSlots) {}
+
+    /** A logical replication slot without a client, and the WAL that it keeps. */
+    public record Slot(String name, String database, long bytes, boolean lost) {}
+
+    /** @param upgraded whether it has a successor of a newer version, rather than being deleted */
+    public record Deleted(String name, int major, long sinceMillis, long untilMillis, boolean upgraded) {}
+
+    public record Upgrade(
+            String name,
+
+            @JsonPropertyDescription("The new major version (default: the newest that all its nodes have).") @Nullable
+            Integer to) {}
+
+    public record CheckUpgrade(
+            String name,
+
+            @JsonPropertyDescription("The new major version (default: the newest that all its nodes have).") @Nullable
+            Integer to,
+
+            @JsonPropertyDescription("A number that differs from that of the last check.")
+            long id) {}
+
+    /** @param millis how long it has taken; null while it runs */
+    public record Rehearsal(int major, @Nullable Long millis, String error) {}
 
     /** @param rows an estimate */
     public record TableRows(String name, long rows) {}

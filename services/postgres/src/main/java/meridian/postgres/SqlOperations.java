@@ -20,6 +20,7 @@ import meridian.cluster.Cluster;
 import meridian.command.ApiCall;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Retained;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Topology;
 import meridian.postgres.proxy.Frontend;
@@ -80,6 +81,55 @@ final class SqlOperations {
                 SqlApi.OnNode::name,
                 (_, target) -> host.peers().log(catalog.require(target.name()), nodeOf(target)));
         forAdmins(SqlApi.BACKUP, name -> name, (_, name) -> backUp(provisioning.health(name)));
+        api.read(SqlApi.CHECK_UPGRADE, (request, wanted) -> {
+            request.require(Login.KIND, Permission.Action.ADMIN, wanted.name());
+            return host.upgrades().check(provisioning.health(wanted.name()), wanted);
+        });
+        forAdmins(
+                SqlApi.UPGRADE,
+                SqlApi.Upgrade::name,
+                (_, wanted) -> host.upgrades().begin(provisioning.health(wanted.name()), wanted.to()));
+        forAdmins(SqlApi.REVERT, name -> name, (_, name) -> host.upgrades().revert(catalog.require(name)));
+        registerRetained(databases);
+    }
+
+    /** These are for root, since the admins of a name need not be those of a database that had it. */
+    private void registerRetained(DatabaseResource databases) {
+        Endpoints root = host.node().api().forRoot();
+        root.read(
+                SqlApi.DELETED,
+                (_, _) -> catalog.retained().stream()
+                        .map(each -> new SqlApi.Deleted(
+                                each.database().name(),
+                                each.database().major(),
+                                each.sinceMillis(),
+                                each.untilMillis(),
+                                hasSuccessor(each.database())))
+                        .toArray(SqlApi.Deleted[]::new));
+        root.audited(SqlApi.UNDELETE, (_, name) -> {
+            catalog.undelete(lastDeleted(name), host.config().databasesMax());
+            return true;
+        });
+        root.audited(SqlApi.PURGE, (_, name) -> {
+            var _ = lastDeleted(name);
+            databases.purge(name);
+            return true;
+        });
+    }
+
+    private boolean hasSuccessor(Database retained) {
+        return catalog.find(retained.name())
+                .map(Database::upgradedFrom)
+                .filter(old -> old.id().equals(retained.id()))
+                .isPresent();
+    }
+
+    private Database lastDeleted(String name) {
+        return catalog.retained().stream()
+                .map(Retained::database)
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("deleted database", name));
     }
 
     private <Q, R> void forAdmins(ApiCall<Q, R> call, Function<Q, String> name, Endpoints.Handler<Q, R> handler) {

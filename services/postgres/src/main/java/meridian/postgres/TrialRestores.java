@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import meridian.base.Formats;
+import meridian.component.NodeContext;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.backup.Restore;
 import meridian.postgres.catalog.Backup;
@@ -61,7 +62,7 @@ record TrialRestores(Instances host, Database database, DataDirectory data) {
         if (!isDue(backups, last, every, now)) {
             return;
         }
-        requireSpace();
+        requireSpace(host.node(), data, "; postgres.restore-test-every: 0s turns it off");
         Backup newest = backups.getLast();
         Database.Origin origin = new Database.Origin(
                 database.name(),
@@ -87,14 +88,15 @@ record TrialRestores(Instances host, Database database, DataDirectory data) {
         }
     }
 
-    private void requireSpace() {
+    /** Refuses unless the node has room for a copy of the server. */
+    static void requireSpace(NodeContext node, DataDirectory data, String advice) {
         try (SqlSession sql = data.session("postgres", Server.QUERY_TIMEOUT)) {
             long needed = Long.parseLong(sql.value(SPACE_NEEDED));
             Refusal.unless(
-                    needed < host.node().diskAlarm().reserve().spare(),
+                    needed < node.diskAlarm().reserve().spare(),
                     REFUSED,
                     "it needs " + Formats.bytes(needed) + " of free space on "
-                            + host.node().links().self() + "; postgres.restore-test-every: 0s turns it off");
+                            + node.links().self() + advice);
         }
     }
 

@@ -545,11 +545,13 @@ class OneNodeTest {
     }
 
     @Test
-    void a_deleted_database_leaves_no_files_and_no_objects() {
+    void a_purged_database_leaves_no_files_and_no_objects() {
         commands.done("sql create gone --user root");
         commands.done("sql backup gone --user root");
 
         commands.done("sql delete gone --yes --user root");
+        assertThat(commands.fails("sql purge gone --yes --user anna")).containsIgnoringCase("denied");
+        commands.done("sql purge gone --yes --user root");
 
         await(List.of(), () -> objects("gone-"));
         await(

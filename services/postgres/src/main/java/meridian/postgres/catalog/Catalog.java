@@ -2,10 +2,13 @@ package meridian.postgres.catalog;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -58,19 +61,21 @@ public final class Catalog {
     }
 
     public void create(Database database, int limit) {
-        state.update(txn -> {
-            Refusal.unless(
-                    row(database.name()).get(txn).isEmpty(),
-                    REFUSED,
-                    "Database \"" + database.name() + "\" already exists.");
-            Refusal.unless(
-                    txn.scan(KeyRange.prefix(Bytes.utf8(DATABASES)), limit).size() < limit,
-                    REFUSED,
-                    "postgres.databases-max allows " + limit + " databases.");
-            row(database.name()).put(txn, database);
-        });
+        state.update(txn -> add(txn, database, limit));
         // The caller reads this node's replica next, which may not have the new row yet.
         state.catchUp();
+    }
+
+    private void add(Table.Txn txn, Database database, int limit) {
+        Refusal.unless(
+                row(database.name()).get(txn).isEmpty(),
+                REFUSED,
+                "Database \"" + database.name() + "\" already exists.");
+        Refusal.unless(
+                txn.scan(KeyRange.prefix(Bytes.utf8(DATABASES)), limit).size() < limit,
+                REFUSED,
+                "postgres.databases-max allows " + limit + " databases.");
+        row(database.name()).put(txn, database);
     }
 
     public Database update(String name, UnaryOperator<Database> change) {
@@ -102,17 +107,93 @@ public final class Catalog {
         });
     }
 
+    /** Erases it at once. */
     public void delete(String name) {
         state.update(txn -> {
-            String id = row(name).get(txn).orElseThrow(() -> missing(name)).id();
+            erase(txn, row(name).get(txn).orElseThrow(() -> missing(name)).id());
             row(name).delete(txn);
-            requests(id).delete(txn);
-            plannedRestart(id).delete(txn);
-            committedRow(id).delete(txn);
-            trialRestoreRow(id).delete(txn);
-            txn.delete(KeyRange.prefix(Bytes.utf8(BACKUPS + id + "/")));
-            tombstone(id).put(txn, false);
         });
+    }
+
+    private void erase(Table.Txn txn, String id) {
+        retainedRow(id).delete(txn);
+        requests(id).delete(txn);
+        plannedRestart(id).delete(txn);
+        committedRow(id).delete(txn);
+        trialRestoreRow(id).delete(txn);
+        txn.delete(KeyRange.prefix(Bytes.utf8(BACKUPS + id + "/")));
+        tombstone(id).put(txn, false);
+    }
+
+    private JsonRow<Retained> retainedRow(String id) {
+        return new JsonRow<>(state, "retained/" + id, Retained.class);
+    }
+
+    /** Returns the newest first. */
+    public List<Retained> retained() {
+        return retainedRow("").below().values().stream()
+                .sorted(Comparator.comparingLong(Retained::sinceMillis).reversed())
+                .toList();
+    }
+
+    /** Deletes a database, but keeps its files. One that has never had a primary has none worth keeping. */
+    public void retain(String name, long nowMillis, Duration time) {
+        state.update(txn -> {
+            retain(txn, row(name).get(txn).orElseThrow(() -> missing(name)), nowMillis, time);
+            row(name).delete(txn);
+        });
+    }
+
+    private void retain(Table.Txn txn, Database database, long nowMillis, Duration time) {
+        if (database.topology().isNew()) {
+            erase(txn, database.id());
+        } else {
+            retainedRow(database.id()).put(txn, new Retained(database, nowMillis, nowMillis + time.toMillis()));
+        }
+    }
+
+    /**
+     * Puts a new or a retained database in the place of another, which is retained.
+     *
+     * @return false if one of them has changed
+     */
+    public boolean swap(Database present, Database next, long nowMillis, Duration time) {
+        boolean isDone = state.transact(txn -> {
+            if (!row(present.name()).get(txn).equals(Optional.of(present))
+                    || (!next.topology().isNew()
+                            && retainedRow(next.id()).get(txn).isEmpty())) {
+                return false;
+            }
+            retain(txn, present, nowMillis, time);
+            retainedRow(next.id()).delete(txn);
+            row(next.name()).put(txn, next);
+            return true;
+        });
+        state.catchUp();
+        return isDone;
+    }
+
+    public void undelete(Database database, int limit) {
+        state.update(txn -> {
+            Refusal.unless(retainedRow(database.id()).get(txn).isPresent(), REFUSED, "It has just been erased.");
+            retainedRow(database.id()).delete(txn);
+            add(txn, database, limit);
+        });
+        state.catchUp();
+    }
+
+    /** Erases the retained databases that meet a condition, unless another one is being made of them. */
+    public void purge(Predicate<Retained> wanted) {
+        for (Retained each : retained()) {
+            String id = each.database().id();
+            if (wanted.test(each) && !isRestoreSource(id)) {
+                state.update(txn -> {
+                    if (retainedRow(id).get(txn).equals(Optional.of(each))) {
+                        erase(txn, id);
+                    }
+                });
+            }
+        }
     }
 
     private JsonRow<Position> committedRow(String id) {
@@ -153,12 +234,9 @@ public final class Catalog {
         state.update(txn -> tombstone(id).put(txn, true));
     }
 
-    /** Whether another database is being restored from its archive. */
+    /** Whether another database is being restored from its archive, or upgraded from its files. */
     public boolean isRestoreSource(String id) {
-        return all().stream()
-                .anyMatch(each -> each.topology().isNew()
-                        && each.origin() != null
-                        && each.origin().id().equals(id));
+        return all().stream().anyMatch(each -> each.needs(id));
     }
 
     private JsonRow<Backup> backup(String id, String backup) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the name with a random suffix; never reused
  * @param major the version of PostgreSQL
  * @param origin null unless it is restored from a backup
+ * @param upgradedFrom null unless it has taken the place of a database with an older version
  * @param nodes where its replicas should be
  */
 public record Database(
@@ -23,7 +24,8 @@ public record Database(
         @Nullable Origin origin,
         Spec spec,
         List<String> nodes,
-        Topology topology) {
+        Topology topology,
+        @Nullable Predecessor upgradedFrom) {
     /** The regular expression for its name. */
     public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
 
@@ -32,6 +34,28 @@ public record Database(
      * @param target the parameters that end the recovery; none for the end of the archive
      */
     public record Origin(String name, String id, Backup backup, long timeline, Map<String, String> target) {}
+
+    /** @param node of its primary, which has all its commits */
+    public record Predecessor(String id, int major, String node) {}
+
+    public Database(
+            String name,
+            String id,
+            Password password,
+            int major,
+            @Nullable Origin origin,
+            Spec spec,
+            List<String> nodes,
+            Topology topology) {
+        this(name, id, password, major, origin, spec, nodes, topology, null);
+    }
+
+    /** Returns whether it has yet to take its data from the database with this id. */
+    boolean needs(String source) {
+        return topology.isNew()
+                && ((origin != null && origin.id.equals(source))
+                        || (upgradedFrom != null && upgradedFrom.id.equals(source)));
+    }
 
     /** The nodes that run a server: those of the placement, and those whose replica still votes. */
     public List<String> hosts() {
@@ -52,10 +76,10 @@ public record Database(
     }
 
     public Database with(Topology next) {
-        return new Database(name, id, password, major, origin, spec, nodes, next);
+        return new Database(name, id, password, major, origin, spec, nodes, next, upgradedFrom);
     }
 
     public Database with(Spec next, List<String> placed) {
-        return new Database(name, id, password, major, origin, next, placed, topology);
+        return new Database(name, id, password, major, origin, next, placed, topology, upgradedFrom);
     }
 }

@@ -36,7 +36,11 @@ public record Spec(
     }
 
     public Spec withHome(String region) {
-        return new Spec(region, survival, parameters, backupIntervalMillis, retentionMillis, extensions);
+        return placed(region, survival);
+    }
+
+    public Spec placed(String region, Survival goal) {
+        return new Spec(region, goal, parameters, backupIntervalMillis, retentionMillis, extensions);
     }
 
     public Spec withExtensions(@Nullable List<String> names) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import meridian.api.ResourceCommands;
 import meridian.base.Address;
+import meridian.base.Formats;
 import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
@@ -58,7 +59,25 @@ public final class SqlCommands {
                                                 _ -> "The standby is being replaced: see meridian sql show."),
                                         CommandEntry.of("switchover", () -> new Switchover()),
                                         CommandEntry.of("backup", () -> new LifecycleCommands.BackUp()),
-                                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover())))
+                                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover()),
+                                        CommandEntry.of("upgrade", () -> new LifecycleCommands.Upgrade()),
+                                        ApiCommand.table(
+                                                "deleted",
+                                                SqlApi.DELETED,
+                                                "sql deleted",
+                                                "NAME VERSION CAUSE SINCE KEPT-UNTIL",
+                                                each -> List.of(
+                                                        each.name(),
+                                                        each.major(),
+                                                        each.upgraded() ? "upgraded" : "deleted",
+                                                        Formats.minute(each.sinceMillis()),
+                                                        Formats.minute(each.untilMillis()))),
+                                        CommandEntry.of("undelete", () -> new LifecycleCommands.Undelete()),
+                                        ApiCommand.delete(
+                                                "purge",
+                                                SqlApi.PURGE,
+                                                "sql purge shop",
+                                                name -> "what is kept of the former databases \"" + name + "\"")))
                 .suggestedFor("postgres", "postgresql", "psql", "database", "db");
     }
 

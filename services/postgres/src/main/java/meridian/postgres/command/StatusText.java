@@ -91,6 +91,10 @@ record StatusText(Screen screen) {
             if (!contents.pendingRestart().isEmpty()) {
                 screen.print("Pending restart: " + Formats.list(contents.pendingRestart()) + ".");
             }
+            for (SqlApi.Slot slot : Objects.requireNonNullElse(contents.deadSlots(), List.<SqlApi.Slot>of())) {
+                screen.print(Text.printable("The slot " + slot.name() + " has no client, and "
+                        + (slot.lost() ? "has lost its WAL." : "keeps " + Formats.bytes(slot.bytes()) + " of WAL.")));
+            }
             if (contents.otherDatabases() != null && !contents.otherDatabases().isEmpty()) {
                 screen.print(Text.printable(
                         "Other databases in its server: " + Formats.list(contents.otherDatabases()) + "."));

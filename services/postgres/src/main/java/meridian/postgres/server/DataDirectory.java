@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
     /** The node relays this socket to the primary. */
     static final String UPSTREAM = LOCAL + " port=1";
 
-    private static final String SINGLE_USER =
+    static final String SINGLE_USER =
             "postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0";
 
     /**
@@ -53,6 +53,9 @@ public final class DataDirectory implements AutoCloseable {
             done""";
 
     private static final Rpc.Codec<Identity> JSON = Rpc.Codec.json(Identity.class);
+
+    static final String INITDB =
+            "initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync";
 
     /** Leaves room for the socket's name within the kernel's limit. */
     private static final int SOCKET_FOLDER_BYTES_MAX = 90;
@@ -208,7 +211,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Before a change that leaves the data unusable if it is interrupted. */
-    private void invalidate() {
+    void invalidate() {
         identity = Optional.empty();
         machine.disk().delete(identityFile(folder));
         flushed.forget();
@@ -217,8 +220,7 @@ public final class DataDirectory implements AutoCloseable {
 
     public void initialize(Database database) {
         invalidate();
-        shell.run(
-                "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
+        shell.run("rm -rf $PGDATA; exec " + INITDB);
         if (!database.spec().parameters().isEmpty()) {
             String objection = objectionTo(Parameters.of(database));
             Refusal.unless(objection.isEmpty(), REFUSED, Parameters.REJECTED + objection);
@@ -242,7 +244,7 @@ public final class DataDirectory implements AutoCloseable {
         shell.pipe(process -> write(process, script(statements)), "exec " + SINGLE_USER + " postgres >/dev/null");
     }
 
-    private static String script(List<String> statements) {
+    static String script(List<String> statements) {
         return statements.stream().map(each -> each + ";\n\n").collect(Collectors.joining());
     }
 

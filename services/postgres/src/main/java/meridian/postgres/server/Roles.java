@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.Password;
@@ -124,6 +123,23 @@ public final class Roles {
     /** The statements that each database needs. They run in both templates, since an admin can copy either. */
     static final List<String> SETUP_TEMPLATE = List.of(RESTRICT_FUNCTIONS, GRANT_NEW_OBJECTS, RESTRICT_DROP_OWNED);
 
+    /** Undoes that. An upgrade does not copy the functions in {@code pg_catalog}, and fails on privileges for a changed signature. */
+    static final String UNDO_SETUP = """
+            ALTER EXTENSION plpgsql DROP EVENT TRIGGER meridian_grant;
+            ALTER EXTENSION plpgsql DROP EVENT TRIGGER meridian_require_admin;
+            DROP FUNCTION pg_catalog.meridian_grant, pg_catalog.meridian_require_admin CASCADE;
+            UPDATE pg_proc SET proacl = NULL WHERE pronamespace = 'pg_catalog'::regnamespace
+              AND (proname IN ('lo_creat', 'lo_create', 'lo_from_bytea', 'pg_logical_emit_message') OR proname ~ '^pg_(create|copy)_.*_replication_slot$')""";
+
+    /** From PostgreSQL 16 on, the admins can alter only the roles for which they have this option. */
+    static final String ADOPT_ROLES = """
+            DO $$ DECLARE r regrole; BEGIN
+              FOR r IN SELECT oid FROM pg_roles WHERE rolname !~ '^(pg|meridian)_' AND NOT rolsuper AND NOT pg_has_role(oid, 'meridian_owner', 'MEMBER')
+                  AND NOT pg_has_role('meridian_owner', oid, 'MEMBER') AND coalesce(shobj_description(oid, 'pg_authid'), '') !~ '^Meridian user: ' LOOP
+                EXECUTE format('GRANT %s TO meridian_owner WITH ADMIN TRUE, INHERIT FALSE, SET FALSE', r);
+              END LOOP;
+            END $$""";
+
     /** They override what users set. The node's own commits must not wait for the standbys that it has yet to set up. */
     private static final List<String> AGENT_SETTINGS = List.of(
             "search_path = pg_catalog",
@@ -158,11 +174,7 @@ public final class Roles {
 
     /** Returns the statements that create the roles of a new server, and prepare its database {@code postgres}. */
     static List<String> setup(Database database, boolean tracksStatements) {
-        List<String> statements = new ArrayList<>();
-        Stream.concat(
-                        AGENT_SETTINGS.stream(),
-                        Stream.of("transaction_timeout = 0").filter(_ -> database.major() >= 17))
-                .forEach(setting -> statements.add("ALTER ROLE " + AGENT + " SET " + setting));
+        List<String> statements = new ArrayList<>(agentSettings(database.major()));
         statements.addAll(List.of(
                 setAgentPassword(database.password()),
                 "CREATE ROLE " + READERS,
@@ -179,6 +191,16 @@ public final class Roles {
             statements.add("CREATE EXTENSION " + Parameters.STATEMENTS);
         }
         return statements;
+    }
+
+    static List<String> agentSettings(int major) {
+        List<String> settings = new ArrayList<>(AGENT_SETTINGS);
+        if (major >= 17) {
+            settings.add("transaction_timeout = 0");
+        }
+        return settings.stream()
+                .map(setting -> "ALTER ROLE " + AGENT + " SET " + setting)
+                .toList();
     }
 
     static List<String> setupFirstDatabase(String name) {

@@ -45,6 +45,7 @@ public final class Shell {
 
     private final PostgresConfig config;
     private final Sandboxes sandboxes;
+    private final List<Installation> others;
 
     /** Uses a script's standard input and output. */
     public interface Pipe<T> {
@@ -52,10 +53,25 @@ public final class Shell {
     }
 
     public Shell(Installation installation, Path folder, PostgresConfig config, Sandboxes sandboxes) {
+        this(installation, folder, config, sandboxes, List.of());
+    }
+
+    private Shell(
+            Installation installation,
+            Path folder,
+            PostgresConfig config,
+            Sandboxes sandboxes,
+            List<Installation> others) {
+        this.others = others;
         this.installation = installation;
         this.folder = folder;
         this.config = config;
         this.sandboxes = sandboxes;
+    }
+
+    /** Returns a shell whose scripts may also run the programs of another version. */
+    Shell with(Installation other) {
+        return new Shell(installation, folder, config, sandboxes, List.of(other));
     }
 
     /** Gives a file of the node to the user. */
@@ -69,6 +85,8 @@ public final class Shell {
 
     /** Declares what PostgreSQL's programs may access. */
     Sandbox confine(Sandbox sandbox) {
+        others.forEach(
+                other -> sandbox.program(other.folder().resolve("postgres").toString(), folder));
         return sandbox.program(installation.folder().resolve("postgres").toString(), folder)
                 .write(folder)
                 .connect(config.outboundPorts())
