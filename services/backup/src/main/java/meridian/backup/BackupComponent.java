@@ -1,8 +1,10 @@
 package meridian.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.backup.command.BackupCommands;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
@@ -11,6 +13,7 @@ import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.Production;
 import meridian.component.RunningComponent;
+import meridian.s3.StorageLocation;
 import meridian.server.config.Fields;
 
 /** Backups on a schedule. */
@@ -38,6 +41,15 @@ public final class BackupComponent implements Component<BackupConfig> {
     @Override
     public void configureProduction(ObjectNode section, Production production) {
         section.putObject("to").put("url", "/var/backups/meridian");
+    }
+
+    @Override
+    public List<Path> privateFolders(BackupConfig config) {
+        return Stream.concat(config.to().stream(), config.regions().values().stream())
+                .map(StorageLocation::url)
+                .filter(url -> url.startsWith("/"))
+                .map(Path::of)
+                .toList();
     }
 
     @Override

@@ -64,8 +64,10 @@ record BackupRun(
                 Formats.bytes(manifest.bytes()),
                 Formats.bytes(manifest.uploadedBytes()));
         if (config.keep() > 0) {
-            prune(repository, backup, keyring);
-            regions.values().forEach(each -> prune(each, backup, keyring));
+            // The master key may have been rotated meanwhile.
+            Optional<Keyring> current = node.settings().encryption().map(keys -> keys.readKeyring(disk));
+            prune(repository, backup, current);
+            regions.values().forEach(each -> prune(each, backup, current));
         }
         Refusal.unless(
                 backup.isComplete(),
@@ -142,6 +144,7 @@ record BackupRun(
     private void prune(Repository repository, Backup backup, Optional<Keyring> keyring) {
         meter.begin("deleting old backups");
         try {
+            keyring.ifPresent(repository::add);
             keyring.ifPresent(repository::retainOnly);
             repository.prune(backup, config.keep());
         } catch (Failure | UncheckedIOException e) {

@@ -2,17 +2,22 @@ package meridian.backup;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.api.Denials;
 import meridian.api.Endpoints;
+import meridian.backup.repository.Repository;
+import meridian.base.Disk;
 import meridian.base.Formats;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
 import meridian.server.Refusal;
+import meridian.server.encryption.Keyring;
 import org.jspecify.annotations.Nullable;
 
 /** Backups on one node: their operations, status and metrics. The status needs no login, so it names no item. */
@@ -169,6 +174,15 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                         "It is retried. Until it succeeds or is canceled, the items that it lacks are not served.");
         return Optional.of(problem.with("meridian backup status", "shows the error"))
                 .filter(_ -> failed.kind().isBackup() || failed.running());
+    }
+
+    /** A folder of this node would otherwise need the old key until the node's next backup. */
+    @Override
+    public void masterKeyRotated(Keyring keyring) {
+        Disk disk = node.environment().disk();
+        Stream.concat(config.to().stream(), config.regions().values().stream())
+                .filter(location -> !location.url().startsWith("/") || disk.exists(Path.of(location.url())))
+                .forEach(location -> new Repository(location.open(disk), node.encryption()).addIfUsed(keyring));
     }
 
     @Override

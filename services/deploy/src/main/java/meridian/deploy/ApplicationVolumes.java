@@ -108,7 +108,8 @@ record ApplicationVolumes(NodeContext node, DeployState state, Volumes volumes) 
 
     /** Returns when the cluster has forgotten them. A node that is down deletes its files when it returns. */
     void deleteAll(String application) {
-        of(application).forEach(volume -> volumes.delete(volume.name()));
+        of(application).forEach(volume -> volumes.delete(volume.name(), Duration.ZERO));
+        volumes.prune(application);
         node.state().catchUp();
         Refusal.unless(
                 Poll.until(DELETE_TIMEOUT, () -> of(application).isEmpty()), REFUSED, "Its volumes are still in use.");

@@ -94,13 +94,19 @@ public final class DeployApi {
             Boolean.class);
     public static final ApiCall<VolumeId, Boolean> DELETE_VOLUME = new ApiCall<>(
             "POST applications/{name}/volumes/delete",
-            "Deletes a volume's files on all nodes. A service that still has it gets an empty one.",
+            "Deletes a volume. Its files are kept for `cluster.keep-deleted`. A service that still has it gets an empty one.",
+            VolumeId.class,
+            Boolean.class);
+
+    public static final ApiCall<VolumeId, Boolean> UNDELETE_VOLUME = new ApiCall<>(
+            "POST applications/{name}/volumes/undelete",
+            "Gives a volume the files that it had when it was last deleted. Any others that it has are set aside.",
             VolumeId.class,
             Boolean.class);
 
     public static final ApiCall<String, Boolean> PRUNE_VOLUMES = ApiCall.named(
             "POST applications/{name}/volumes/prune",
-            "Deletes the files of an application's volumes that nodes have set aside.",
+            "Erases the files of an application's volumes that were deleted or set aside.",
             Boolean.class);
 
     private DeployApi() {}

@@ -147,7 +147,13 @@ final class DeployOperations {
             return true;
         });
         api.audited(DeployApi.DELETE_VOLUME, (_, wanted) -> {
-            volumes.delete(new VolumeName(wanted.name(), wanted.volume()));
+            volumes.delete(
+                    new VolumeName(wanted.name(), wanted.volume()),
+                    parts.node().settings().keepDeleted());
+            return true;
+        });
+        api.audited(DeployApi.UNDELETE_VOLUME, (_, wanted) -> {
+            volumes.undelete(new VolumeName(wanted.name(), wanted.volume()));
             return true;
         });
     }

@@ -26,6 +26,7 @@ import meridian.api.Releases;
 import meridian.api.Request;
 import meridian.base.Poll;
 import meridian.base.Spelling;
+import meridian.cluster.ResourceType;
 import meridian.component.DatabasePrimaries;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.ProgramsKind;
@@ -199,6 +200,21 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
             Draft draft = new Draft("", Cause.FAILOVER, "", List.of(), current.sections());
             var _ = begin(application, seen, current.programs(), _ -> false, draft);
         }
+    }
+
+    /** Begins a release that moves the programs of lost regions to this node's. Returns false if it must be called again. */
+    boolean moveHere(String application, Deployment seen) {
+        Release current = state.release(application, seen.current());
+        Programs moved = current.programs().movedTo(parts.node().locality().region());
+        if (moved.equals(current.programs())
+                || !parts.node().residencies().allowsHere(ResourceType.APPLICATION.id(application))) {
+            return true;
+        }
+        Draft draft = new Draft("", Cause.RECOVERY, "", List.of(), current.sections());
+        if (seen.rollout() == null) {
+            return begin(application, seen, moved, _ -> false, draft).isPresent();
+        }
+        return state.release(application, seen.newest()).cause().equals(Cause.RECOVERY.describe(""));
     }
 
     private static Refusal busy(String application) {
@@ -410,7 +426,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
 
     /** Returns when the nodes that are alive have stopped its processes. */
     @Override
-    public void delete(Request request, String application) {
+    public void stop(String application) {
         parts.targets().replace(application, state.stop(application), List.of());
         parts.node().state().catchUp();
         parts.rollouts().storeRoutes();
@@ -418,18 +434,24 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 Poll.until(STOP_TIMEOUT, () -> !parts.runtime().hasProcesses(application)),
                 REFUSED,
                 "Its processes have not stopped.");
-        parts.builds().deleteAll(application);
-        parts.secrets().deleteAll(application);
         parts.credentials().delete(application);
         parts.commands().deleteAll(application);
         parts.targets().forget(application);
+    }
+
+    @Override
+    public void delete(Request request, String application) {
+        stop(application);
+        parts.builds().deleteAll(application);
+        parts.secrets().deleteAll(application);
         parts.runtime().quotas().delete(application);
         state.delete(application);
     }
 
     @Override
     public boolean hasVolumes(String application) {
-        return !parts.volumes().of(application).isEmpty();
+        return !parts.volumes().of(application).isEmpty()
+                || !parts.runtime().volumes().deleted(application).isEmpty();
     }
 
     @Override

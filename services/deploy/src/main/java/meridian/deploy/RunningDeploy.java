@@ -281,6 +281,41 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     }
 
     @Override
+    public List<String> startedBefore(long unixMillis) {
+        return state.deployments().keySet().stream()
+                .filter(state::isStarted)
+                .filter(application -> state.current(application).programs().services().values().stream()
+                        .anyMatch(service -> state.release(
+                                                application,
+                                                service.process().origin().release())
+                                        .millis()
+                                < unixMillis))
+                .map(application -> "application \"" + application + "\"")
+                .toList();
+    }
+
+    @Override
+    public List<String> lossesWhenAlone() {
+        String self = node.cluster().self().node().name();
+        return runtime.volumes().all().stream()
+                .filter(volume -> !volume.node().isEmpty() && !volume.node().equals(self))
+                .map(volume -> "Volume \"" + volume.name() + "\", which is on " + volume.node()
+                        + ". Restore it from a backup.")
+                .toList();
+    }
+
+    @Override
+    public List<String> continueAlone() {
+        List<String> pending = new ArrayList<>();
+        state.deployments().forEach((application, deployment) -> {
+            if (state.isStarted(application) && !releases.moveHere(application, deployment)) {
+                pending.add("the release of \"" + application + "\"");
+            }
+        });
+        return pending;
+    }
+
+    @Override
     public void requireRemovable(NodeId member) {
         runtime.volumes().requireRemovable(member);
     }

@@ -164,7 +164,8 @@ public final class StatusReader {
                 .map(each -> new DeployApi.ServiceStatus(
                         each.getKey(),
                         sourceOf(each.getValue().process()),
-                        urls(each.getValue().routes()),
+                        urls(parts.rollouts()
+                                .qualify(application, each.getValue().routes())),
                         regions(
                                 new GroupName(application, each.getKey()),
                                 pools.getOrDefault(each.getKey(), Map.of()),

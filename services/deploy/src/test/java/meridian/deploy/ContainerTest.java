@@ -194,7 +194,7 @@ class ContainerTest {
             app.commands.done("app rollback shop");
             assertThat(app.get("/one")).contains("COPY large");
 
-            app.commands.done("app delete shop --yes");
+            app.commands.done("app delete shop --purge --yes");
             Await.await("the node has deleted its images", () -> shell(builtImages), before::equals);
         }
     }

@@ -47,7 +47,7 @@ class DeployTokenTest {
 
     @AfterEach
     void deleteApplication() {
-        commands.run("app delete shop --yes" + ROOT);
+        commands.run("app delete shop --purge --yes" + ROOT);
     }
 
     /** Root applies the file, and gives the deployer a token. */

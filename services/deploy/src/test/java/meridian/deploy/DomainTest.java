@@ -69,6 +69,7 @@ class DomainTest {
         assertThat(applied)
                 .contains("shop.apps.invalid has no certificate yet")
                 .contains("https://shop.apps.invalid:" + (port + 1) + "/\n");
+        assertThat(app.commands.done("app show shop")).contains("web: https://shop.apps.invalid:" + (port + 1));
         assertThat(request(true, "GET /", "shop.apps.invalid")).startsWith("HTTP/1.1 200");
         assertThat(request(true, "GET /", "other.apps.invalid")).startsWith("HTTP/1.1 404");
     }

@@ -32,7 +32,7 @@ class JobsTest {
 
     @AfterEach
     void deleteApplication() {
-        commands.run("app delete shop --yes");
+        commands.run("app delete shop --purge --yes");
     }
 
     @Test

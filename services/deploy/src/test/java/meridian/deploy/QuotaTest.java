@@ -34,7 +34,7 @@ class QuotaTest {
     @AfterEach
     void deleteApplication() {
         freeTheDisk();
-        commands.run("app delete shop --yes");
+        commands.run("app delete shop --purge --yes");
     }
 
     /** The node looks at its disk once a second, and drops the output of processes until it has. */

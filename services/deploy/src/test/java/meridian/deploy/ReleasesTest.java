@@ -45,7 +45,7 @@ class ReleasesTest {
 
     @AfterEach
     void deleteApplication() {
-        commands.run("app delete shop --yes");
+        commands.run("app delete shop --purge --yes");
     }
 
     @Test
@@ -221,5 +221,34 @@ class ReleasesTest {
                 () -> Stream.of("builds", "autoscale")
                         .flatMap(folder -> Machine.disk().walk(node.folder().resolve(folder)).stream())
                         .toList());
+    }
+
+    @Test
+    void a_deleted_application_comes_back_with_its_data_and_secrets_until_it_is_purged() {
+        commands.pipe("value", "secret", "set", "API_KEY", "--app", "shop");
+        app.deploy("one", web("secrets: [API_KEY]"), "buckets: {photos: }");
+        String file = commands.done("export shop");
+        long pid = app.instances("web").getFirst().pid();
+
+        assertThat(commands.done("app delete shop --yes")).contains("app undelete shop");
+
+        assertThat(ProcessHandle.of(pid)).isEmpty();
+        assertThat(commands.done("app list") + commands.done("user list")).doesNotContain("shop");
+        assertThat(commands.done("app deleted")).contains("shop");
+        assertThat(app.failToDeploy("two", web(""))).contains("was deleted, and its data is kept");
+        assertThat(commands.fails("app token shop")).contains("was deleted");
+
+        commands.done("app undelete shop");
+
+        assertThat(app.get("/")).isEqualTo("one");
+        assertThat(commands.done("export shop")).isEqualTo(file);
+        assertThat(commands.done("files ls")).contains("photos");
+        assertThat(commands.done("app deleted")).doesNotContain("shop");
+
+        commands.done("app delete shop --yes");
+        commands.done("app delete shop --purge --yes");
+
+        assertThat(commands.done("files ls") + commands.done("app deleted")).doesNotContain("photos", "shop");
+        assertThat(commands.fails("app undelete shop")).contains("Deleted application");
     }
 }

@@ -81,7 +81,20 @@ class VolumeTest {
             app.deploy("two", service("10MiB", ""));
             assertThat(app.get(READ)).isEqualTo("ok kept");
 
+            app.commands.done("app volume delete shop data --yes");
+            until(
+                    "it has an empty one",
+                    () -> copies(app, 0).size() == 2 && app.instances("web").size() == 1);
+            assertThat(app.commands.run("doctor")).doesNotContain("set aside");
+            app.commands.done("app volume undelete shop data");
+            await("ok kept", () -> app.get(READ));
+
             app.commands.done("app delete shop --yes");
+            app.commands.done("app undelete shop");
+            assertThat(app.get(READ)).isEqualTo("ok kept");
+
+            app.commands.done("app volume delete shop data --yes");
+            app.commands.done("app delete shop --purge --yes");
             until("its files are deleted", () -> copies(app, 0).isEmpty());
         }
     }

@@ -25,7 +25,7 @@ class WorkersTest {
 
     @AfterEach
     void deleteApplication() {
-        app.commands.run("app delete shop --yes");
+        app.commands.run("app delete shop --purge --yes");
     }
 
     private static String worker(String script, String keys) {

@@ -62,7 +62,7 @@ public final class BucketKind extends ResourceKind<BucketKind.Spec, BucketKind.S
     @Override
     protected Spec read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
-        return Spec.of(
+        Spec spec = Spec.of(
                 placement.survival() == Survival.REGION ? "" : placement.home(),
                 fields.value("versioning", Kinds.YES_OR_NO, "false", "Keep the old versions of objects."),
                 fields.optional(
@@ -71,6 +71,17 @@ public final class BucketKind extends ResourceKind<BucketKind.Spec, BucketKind.S
                                 "Its size quota, or 0 for none (default: unchanged). Only root sets it.")
                         .orElse(null),
                 declaration.sites());
+        // A bucket from a cluster that is still small gets no location, so that it spreads over the regions that join.
+        boolean grows = placement.survival() == Survival.NODE
+                && declaration.sites().size() < VoterPlacement.DOMAINS
+                && !declaration.settings().has(Declaration.HOME);
+        if (!grows) {
+            return spec;
+        }
+        Spec spread = Spec.of("", spec.versioning, spec.quotaMib, declaration.sites());
+        return spread.home.isEmpty()
+                ? spread
+                : new Spec(spread.home, Survival.NODE.word(), spec.versioning, spec.quotaMib);
     }
 
     @Override

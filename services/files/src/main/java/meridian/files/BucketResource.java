@@ -20,6 +20,7 @@ import meridian.api.Quota;
 import meridian.api.Request;
 import meridian.api.Resource;
 import meridian.base.Bytes;
+import meridian.cluster.Survival;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.files.meta.Bucket;
@@ -157,7 +158,7 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResiden
                                         wanted));
             } else {
                 residency.prepare(change.name());
-                String home = change.placed() ? wanted.home() : "";
+                String home = change.placed() && !wanted.survive().equals(Survival.NODE.word()) ? wanted.home() : "";
                 long now = node.environment().clock().unixMillis();
                 objects.buckets()
                         .create(configured(

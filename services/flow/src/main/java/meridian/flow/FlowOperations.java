@@ -200,6 +200,17 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
     }
 
     @Override
+    public void setSuspended(Request request, String name, boolean suspended) {
+        Deployment.Goal from = suspended ? Deployment.Goal.RUNNING : Deployment.Goal.PAUSED;
+        change(
+                request,
+                name,
+                each -> each.goal() == from
+                        ? each.with(suspended ? Deployment.Goal.PAUSED : Deployment.Goal.RUNNING)
+                        : each);
+    }
+
+    @Override
     public void delete(Request request, String name) {
         if (!state.isStopped(pipeline(request, name, Action.ADMIN))) {
             change(request, name, each -> each.with(Deployment.Goal.STOPPED));

@@ -1,10 +1,12 @@
 package meridian.run;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import meridian.base.NodeId;
 
@@ -50,10 +52,16 @@ public interface Volumes {
     /** Begins to make it {@link State#MISSING}. Its node sets the files aside. */
     void detach(VolumeName name);
 
-    /** Begins to delete it, with all files that were set aside. */
-    void delete(VolumeName name);
+    /** Begins to delete it. Its files, and those that were set aside, are erased after this time. */
+    void delete(VolumeName name, Duration kept);
 
-    /** Deletes the files that were set aside for an application's volumes. */
+    /** Returns an application's deleted volumes whose files are kept. */
+    Set<VolumeName> deleted(String application);
+
+    /** Gives a volume the files that were deleted last. Any others that it has are set aside. */
+    void undelete(VolumeName name);
+
+    /** Erases the files that were deleted or set aside for an application's volumes. */
     void prune(String application);
 
     /** Writes its files as they were at one instant, in the format of tar. Unchanged files mostly give the same parts again. */

@@ -119,7 +119,7 @@ class StoredTelemetryTest {
         node.apply("again", "");
         ProcessHandle worker = stallWorker("again");
         node.send("again", "logs", Observed.log("waiting"));
-        node.call(ApplicationApi.DELETE, Map.of("name", "again"));
+        node.call(ApplicationApi.DELETE, Map.of("name", "again", "purge", true));
         node.apply("again", "");
         node.send("again", "logs", Observed.log("new"));
         worker.destroyForcibly();
@@ -177,7 +177,7 @@ class StoredTelemetryTest {
 
         ApiCall<Quota, JsonNode> setQuota = new ApiCall<>("PUT telemetry/{name}", "", Quota.class, JsonNode.class);
         node.call(setQuota, new Quota("gone", "1GiB"));
-        node.call(ApplicationApi.DELETE, Map.of("name", "gone"));
+        node.call(ApplicationApi.DELETE, Map.of("name", "gone", "purge", true));
         await(
                 false,
                 () -> node.cluster

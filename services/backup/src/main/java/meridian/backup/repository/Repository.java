@@ -122,6 +122,15 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         }
     }
 
+    /** Lets a new master key open the backups too, if they are encrypted with its data key. */
+    public void addIfUsed(Keyring keyring) {
+        if (keyringFiles()
+                .flatMap(file -> read(file).stream())
+                .anyMatch(stored -> Bytes.wrap(stored).toUtf8().contains(keyring.dataKeyId()))) {
+            add(keyring);
+        }
+    }
+
     /** Keeps earlier master keys from opening the backups. */
     public void retainOnly(Keyring keyring) {
         keyringFiles()

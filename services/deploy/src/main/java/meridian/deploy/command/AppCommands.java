@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.api.ResourceCommands;
 import meridian.api.TokenApi;
+import meridian.base.Formats;
 import meridian.cluster.ResourceId;
 import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
@@ -95,7 +96,14 @@ public final class AppCommands {
                 CommandEntry.group(
                         "volume", "Moves and deletes volumes. `app show` lists them.", AppCommands::forVolumes),
                 CommandEntry.of("token", () -> new Token()),
-                CommandEntry.of("delete", () -> new Delete()));
+                CommandEntry.of("delete", () -> new Delete()),
+                ApiCommand.table(
+                        "deleted",
+                        ApplicationApi.DELETED,
+                        "app deleted",
+                        "NAME KEPT-UNTIL",
+                        each -> List.of(each.name(), Formats.minute(each.untilMillis()))),
+                CommandEntry.of("undelete", () -> new Undelete()));
     }
 
     private static List<CommandEntry> forVolumes() {
@@ -118,11 +126,16 @@ public final class AppCommands {
                         DeployApi.DELETE_VOLUME,
                         "app volume delete git data",
                         id -> "volume \"" + id.volume() + "\" of \"" + id.name() + "\""),
+                ApiCommand.change(
+                        "undelete",
+                        DeployApi.UNDELETE_VOLUME,
+                        "app volume undelete git data",
+                        id -> "Volume \"" + id.volume() + "\" has its files again."),
                 ApiCommand.delete(
                         "prune",
                         DeployApi.PRUNE_VOLUMES,
                         "app volume prune git",
-                        name -> "the volumes of \"" + name + "\" that were set aside"));
+                        name -> "the volumes of \"" + name + "\" that were deleted or set aside"));
     }
 
     /** Shows the progress of a release, and returns it when it has ended. */
@@ -282,13 +295,24 @@ public final class AppCommands {
 
     @Command(
             description = "Deletes an application with its resources, secrets, builds and users.",
-            footer = {"", "Examples:", "  meridian app delete shop", "  meridian app delete shop --keep-data"})
+            footer = {
+                "",
+                "Without an option, `app undelete` brings it back within a week.",
+                "",
+                "Examples:",
+                "  meridian app delete shop",
+                "  meridian app delete shop --purge",
+                "  meridian app delete shop --keep-data"
+            })
     private static final class Delete extends OfApplication {
         @Option(
                 names = "--keep-data",
                 description =
                         "Keep its databases, private cache, volumes, spaces, topics, queues, buckets and pipelines.")
         private boolean keepData;
+
+        @Option(names = "--purge", description = "Erase it now, also if it was deleted before.")
+        private boolean purge;
 
         @Mixin
         private final Confirmation confirmation = new Confirmation();
@@ -300,9 +324,28 @@ public final class AppCommands {
         protected void run(ClusterConnection cluster) {
             confirmation.require("application \"" + name + "\" and its " + (keepData ? "secrets" : "data"));
             Supplier<ApplicationApi.Started> start = () -> ApplicationApi.DELETE.send(
-                    cluster.waiting(RunFollower.TIMEOUT), new ApplicationApi.Delete(name, keepData));
+                    cluster.waiting(RunFollower.TIMEOUT), new ApplicationApi.Delete(name, keepData, purge));
             if (new RunFollower(cluster, start, screen).follow(waiting)) {
                 screen.print("Deleted application \"" + name + "\".");
+            }
+        }
+    }
+
+    @Command(
+            description = "Brings back a deleted application, with its data and secrets. Its tokens stay revoked.",
+            footer = {"", "Examples:", "  meridian app undelete shop"})
+    private static final class Undelete extends OfApplication {
+        @Mixin
+        private final Waiting waiting = new Waiting();
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            if (new RunFollower(
+                            cluster,
+                            () -> ApplicationApi.UNDELETE.send(cluster.waiting(RunFollower.TIMEOUT), name),
+                            screen)
+                    .follow(waiting)) {
+                screen.print("Application \"" + name + "\" is back.");
             }
         }
     }

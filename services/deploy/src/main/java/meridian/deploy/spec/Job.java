@@ -87,6 +87,19 @@ public record Job(
                 process, others, schedule, timezone, overlap, retries, timeoutMillis, startingDeadlineMillis, near);
     }
 
+    Job onlyIn(String region) {
+        return new Job(
+                process,
+                List.of(region),
+                schedule,
+                timezone,
+                overlap,
+                retries,
+                timeoutMillis,
+                startingDeadlineMillis,
+                null);
+    }
+
     public Optional<Timetable> timetable() {
         return schedule.isEmpty() ? Optional.empty() : Optional.of(Timetable.parse(schedule, ZoneId.of(timezone)));
     }

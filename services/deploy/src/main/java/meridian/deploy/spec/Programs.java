@@ -186,6 +186,18 @@ public record Programs(Map<String, Service> services, Map<String, Job> jobs) {
         return new Programs(nextServices, nextJobs);
     }
 
+    /** Moves the services and jobs that cannot run in a region to it. A service with a volume stays, since its files are elsewhere. */
+    public Programs movedTo(String region) {
+        Map<String, Service> nextServices = new LinkedHashMap<>(services);
+        nextServices.replaceAll((name, service) -> possibleRegionsOf(name).contains(region)
+                        || !service.process().volumes().isEmpty()
+                ? service
+                : service.onlyIn(region));
+        Map<String, Job> nextJobs = new LinkedHashMap<>(jobs);
+        nextJobs.replaceAll((_, job) -> job.regions().contains(region) ? job : job.onlyIn(region));
+        return new Programs(nextServices, nextJobs);
+    }
+
     /** Returns the regions in which a service or a job runs, or will run after a failover. */
     public List<String> possibleRegionsOf(String name) {
         Service service = services.get(name);

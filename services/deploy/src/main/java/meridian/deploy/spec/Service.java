@@ -136,4 +136,8 @@ public record Service(
     Service in(List<String> others) {
         return new Service(process, policy, others, routes, before, beforeTimeoutMillis, watchMillis, near);
     }
+
+    Service onlyIn(String region) {
+        return new Service(process, policy, List.of(region), routes, before, beforeTimeoutMillis, watchMillis, null);
+    }
 }

@@ -7,7 +7,8 @@ public enum Cause {
     RESTART("restart"),
     SECRETS("secrets"),
     REVOKED_TOKEN("revoked token"),
-    FAILOVER("database failover");
+    FAILOVER("database failover"),
+    RECOVERY("loss of its regions");
 
     private final String text;
 

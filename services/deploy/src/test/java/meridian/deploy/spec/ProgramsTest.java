@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import meridian.run.ProcessSpec;
 import meridian.server.Json;
 import meridian.server.config.Tree;
@@ -97,5 +98,24 @@ class ProgramsTest {
     void a_file_cannot_change_its_mount_or_the_folders_of_the_system(String path) {
         assertThatThrownBy(() -> service("image: localhost/a, secret-files: {" + path + ": KEY}"))
                 .hasMessageContaining("is not a path");
+    }
+
+    @Test
+    void a_survivor_takes_what_cannot_run_in_its_region_unless_that_has_a_volume() {
+        Programs programs = Programs.parse("shop", YamlText.parse("""
+                services:
+                  lost: {command: [app], regions: [eu], near: shop}
+                  spread: {command: [app]}
+                  stored: {command: [app], volumes: {data: {path: /data, size: 1GiB}}}
+                jobs:
+                  report: {command: [app], regions: [eu]}
+                """), List.of("eu", "us"));
+
+        Programs moved = programs.movedTo("us").near(_ -> Optional.of("us"));
+
+        assertThat(moved.regionsOf("lost")).containsExactly("us");
+        assertThat(moved.regionsOf("spread")).containsExactly("eu", "us");
+        assertThat(moved.regionsOf("stored")).containsExactly("eu");
+        assertThat(moved.regionsOf("report")).containsExactly("us");
     }
 }

@@ -44,7 +44,8 @@ public final class LocalRuntime implements ProcessRuntime, AutoCloseable {
     static final String FLEETS = "fleets/";
 
     /** The prefixes of all rows that describe the nodes' machines, and that a restored cluster must lack. */
-    public static final List<String> NOT_RESTORED = List.of(FLEETS, VolumeRows.COPIES, VolumeRows.DISCARDS);
+    public static final List<String> NOT_RESTORED =
+            List.of(FLEETS, VolumeRows.COPIES, VolumeRows.KEPT, VolumeRows.DISCARDS);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROCESSES_TIMEOUT = Duration.ofSeconds(2);

@@ -20,13 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.base.Ticker;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
+import meridian.cluster.JsonRow;
 import meridian.cluster.ResourceType;
 import meridian.cluster.Rpc;
 import meridian.cluster.Table;
@@ -98,6 +102,7 @@ final class LocalVolumes implements Volumes, AutoCloseable {
                 .rpc(Rpc.Spec.of("run-volume", String.class, Report.class), name -> report(VolumeName.parse(name)));
         upkeep.complete(node.jobs().every("volumes", Jobs.UNTIL_TRIGGERED, this::keepUp));
         releases.complete(node.jobs().onLeader("release-volumes", Jobs.UNTIL_TRIGGERED, _ -> finishReleases()));
+        node.jobs().onLeader("erase-volumes", Duration.ofMinutes(1), _ -> eraseExpired());
         this.unwatch = List.of(
                 node.state().watch(VolumeRows.COPIES, upkeep.join()::trigger),
                 node.state().watch(VolumeRows.COPIES, releases.join()::trigger),
@@ -252,7 +257,10 @@ final class LocalVolumes implements Volumes, AutoCloseable {
                 .map(folder -> new Copy(
                         folder.name(),
                         runner.volumesFolder().resolve(folder.toString()),
-                        !mayBeArriving(folder) && !isCurrent(folder) && !isDiscarded(folder)))
+                        !mayBeArriving(folder)
+                                && !isCurrent(folder)
+                                && !isDiscarded(folder)
+                                && rows.kept(folder.name(), folder.id()).get().isEmpty()))
                 .toList();
     }
 
@@ -352,21 +360,87 @@ final class LocalVolumes implements Volumes, AutoCloseable {
     }
 
     @Override
-    public void delete(VolumeName name) {
+    public void delete(VolumeName name, Duration kept) {
+        long until = node.environment().clock().unixMillis() + kept.toMillis();
         node.state().update(txn -> {
             if (rows.volume(name).get(txn).isPresent()
                     && rows.copy(name).get(txn).isEmpty()) {
                 forget(txn, name, 0);
             } else {
-                rows.copy(name).put(txn, existing(txn, name).with(Intent.DELETE, "", ""));
+                VolumeRows.Copy copy = existing(txn, name);
+                rows.copy(name).put(txn, copy.with(Intent.DELETE, "", ""));
+                if (kept.isPositive()) {
+                    rows.kept(name, copy.id())
+                            .put(txn, new VolumeRows.Kept(name.toString(), copy.with(Intent.KEEP, "", ""), until));
+                }
             }
         });
+    }
+
+    @Override
+    public Set<VolumeName> deleted(String application) {
+        return rows.kept(application + ".").stream()
+                .map(each -> VolumeName.parse(each.volume()))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void undelete(VolumeName name) {
+        List<VolumeRows.Kept> all = rows.kept(name + "@");
+        if (all.isEmpty()) {
+            throw Refusal.notFound("deleted volume", name.toString());
+        }
+        VolumeRows.Copy copy = all.getLast().copy();
+        Refusal.unless(
+                member(copy.node()).isPresent(),
+                REFUSED,
+                "Its files are on " + copy.node() + ", which is no longer a member.");
+        // A service that has the volume creates an empty one as soon as the deletion is complete.
+        boolean isBack = Poll.until(
+                RELEASE_TIMEOUT,
+                () -> node.state().transact(txn -> {
+                    Refusal.unless(
+                            rows.kept(name, copy.id()).get(txn).isPresent(),
+                            REFUSED,
+                            "Its files have just been erased.");
+                    Optional<VolumeRows.Copy> present = rows.copy(name).get(txn);
+                    if (present.isPresent()) {
+                        if (!present.get().isReleased()) {
+                            rows.copy(name).put(txn, present.get().with(Intent.DETACH, "", ""));
+                        }
+                        return false;
+                    }
+                    rows.kept(name, copy.id()).delete(txn);
+                    rows.volume(name).put(txn, true);
+                    rows.copy(name).put(txn, copy);
+                    return true;
+                }));
+        Refusal.unless(isBack, BUSY, "The instance that has the volume " + name + " has not stopped.");
+    }
+
+    private void eraseExpired() {
+        for (VolumeRows.Kept each : rows.kept("")) {
+            JsonRow<VolumeRows.Kept> row =
+                    rows.kept(VolumeName.parse(each.volume()), each.copy().id());
+            if (each.untilMillis() <= node.environment().clock().unixMillis()) {
+                node.state().update(txn -> {
+                    if (row.get(txn).isPresent()) {
+                        row.delete(txn);
+                        discardEverywhere(
+                                txn,
+                                new Discard(each.volume() + "@", 0, each.copy().id()));
+                    }
+                });
+            }
+        }
     }
 
     /** @param id of its last copy, which a node with a fast clock may have made */
     private void forget(Table.Txn txn, VolumeName name, long id) {
         rows.volume(name).delete(txn);
-        discardEverywhere(txn, name + "@", id);
+        if (rows.kept(name, id).get(txn).isEmpty()) {
+            discardEverywhere(txn, name + "@", id);
+        }
     }
 
     @Override
@@ -375,8 +449,13 @@ final class LocalVolumes implements Volumes, AutoCloseable {
     }
 
     private void discardEverywhere(Table.Txn txn, String prefix, long id) {
-        Discard order =
-                new Discard(prefix, 0, Math.max(id, node.environment().clock().unixMillis()));
+        txn.delete(KeyRange.prefix(Bytes.utf8(VolumeRows.KEPT + prefix)));
+        discardEverywhere(
+                txn,
+                new Discard(prefix, 0, Math.max(id, node.environment().clock().unixMillis())));
+    }
+
+    private void discardEverywhere(Table.Txn txn, Discard order) {
         node.cluster()
                 .members()
                 .forEach(member -> rows.discard(txn, member.node().name(), order));

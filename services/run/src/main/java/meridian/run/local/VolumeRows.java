@@ -1,6 +1,7 @@
 package meridian.run.local;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ record VolumeRows(Table state) {
     static final String VOLUMES = "volumes/";
     static final String COPIES = "volume-copies/";
     static final String DISCARDS = "volume-discards/";
+    static final String KEPT = "volume-kept/";
 
     enum Intent {
         KEEP,
@@ -64,6 +66,19 @@ record VolumeRows(Table state) {
         boolean covers(VolumeFiles.Folder folder) {
             return folder.toString().startsWith(prefix) && folder.id() >= firstId && folder.id() <= lastId;
         }
+    }
+
+    /** The files of a deleted volume, until they are erased. */
+    record Kept(String volume, Copy copy, long untilMillis) {}
+
+    JsonRow<Kept> kept(VolumeName name, long id) {
+        return new JsonRow<>(state, KEPT + name + "@" + id, Kept.class);
+    }
+
+    /** Returns those whose volumes' names have this prefix, the oldest first. */
+    List<Kept> kept(String prefix) {
+        return List.copyOf(
+                new JsonRow<>(state, KEPT + prefix, Kept.class).below().values());
     }
 
     JsonRow<Boolean> volume(VolumeName name) {

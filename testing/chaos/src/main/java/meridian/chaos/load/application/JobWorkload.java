@@ -115,7 +115,7 @@ public final class JobWorkload extends ApplicationWorkload {
                 finding("runs start once, and one at a time", DeployChecker.exclusive(lives())),
                 finding("each scheduled time has one run", DeployChecker.schedule(history, lives(), INTERVAL)),
                 Finding.of("lost and missed runs are reported", this::requireReports));
-        meridian("app delete " + application + " --yes");
+        meridian("app delete " + application + " --purge --yes");
         return findings;
     }
 

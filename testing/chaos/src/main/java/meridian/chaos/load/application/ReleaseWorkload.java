@@ -188,7 +188,7 @@ public final class ReleaseWorkload extends ApplicationWorkload {
         List<Request> checked = requests.stream()
                 .filter(request -> outages.stream().noneMatch(request.time()::touches))
                 .toList();
-        meridian("app delete " + application + " --yes");
+        meridian("app delete " + application + " --purge --yes");
         return List.of(
                 finding("exactly the defective releases fail", DeployChecker.outcomes(rollouts)),
                 finding("no request fails in a release", DeployChecker.requests(checked, rollouts)),
