@@ -16,6 +16,7 @@ import meridian.cli.application.ApplyCommand;
 import meridian.cli.application.DiffCommand;
 import meridian.cli.application.ExportCommand;
 import meridian.cli.certificate.CertCommand;
+import meridian.cli.certificate.ClusterCertCommands;
 import meridian.cli.dev.DevCommand;
 import meridian.cli.dev.EnvCommand;
 import meridian.cli.join.InitCommand;
@@ -170,7 +171,7 @@ final class Commands implements Installation.Context {
                         CommandEntry.group("user", "Manages users.", AccountCommands::users),
                         CommandEntry.group("role", "Manages roles and their permissions.", AccountCommands::roles),
                         CommandEntry.group("token", "Manages API tokens.", AccountCommands::tokens),
-                        CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
+                        CommandEntry.group("cert", "Creates, rotates and revokes certificates.", this::certificates),
                         CommandEntry.group("encryption", "Manages the keys for encryption at rest.", this::encryption),
                         CommandEntry.of("audit", () -> new AuditCommand())),
                 HelpTopic.MAINTENANCE,
@@ -216,7 +217,9 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("add", () -> new MemberCommand.Add()),
                 CommandEntry.of("invite", () -> new InviteCommand()),
                 CommandEntry.of("delete", () -> new MemberCommand.Remove()).alias("remove"),
-                CommandEntry.of("promote", () -> new MemberCommand.Promote()));
+                CommandEntry.of("promote", () -> new MemberCommand.Promote()),
+                CommandEntry.of("set", () -> new MemberCommand.Update()).alias("update"),
+                CommandEntry.of("recover", () -> new MemberCommand.Recover()));
     }
 
     private List<CommandEntry> regions() {
@@ -243,18 +246,20 @@ final class Commands implements Installation.Context {
     }
 
     private List<CommandEntry> certificates() {
-        return List.of(
+        Stream<CommandEntry> ofFolder = Stream.of(
                 CommandEntry.of("init", () -> new CertCommand.Init()),
                 CommandEntry.of("node", () -> new CertCommand.Node()),
                 CommandEntry.of("client", () -> new CertCommand.Client()),
                 CommandEntry.of("renew", () -> new CertCommand.Renew()),
                 CommandEntry.of("adopt", () -> new CertCommand.Adopt()));
+        return Stream.concat(ofFolder, ClusterCertCommands.all().stream()).toList();
     }
 
     private List<CommandEntry> encryption() {
         return List.of(
                 CommandEntry.of("init", () -> new EncryptionCommand.Init()),
-                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate()));
+                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate()),
+                CommandEntry.of("rotate-all", () -> new EncryptionCommand.RotateAll()));
     }
 
     @Override

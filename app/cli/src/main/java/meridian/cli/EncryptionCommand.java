@@ -2,14 +2,21 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.List;
+import meridian.cli.join.RecoveryFile;
 import meridian.cli.local.Installation;
+import meridian.command.ApiFailure;
 import meridian.command.BaseCommand;
+import meridian.command.ClusterConnection;
 import meridian.command.Failure;
+import meridian.command.RemoteCommand;
 import meridian.component.Component;
+import meridian.node.pki.PkiApi;
+import meridian.server.Refusal;
 import meridian.server.encryption.EncryptionConfig;
 import meridian.server.encryption.Keyring;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Writes the keyring that a configuration file names. */
 abstract class EncryptionCommand extends BaseCommand implements Runnable {
@@ -75,6 +82,45 @@ abstract class EncryptionCommand extends BaseCommand implements Runnable {
             disk.replace(config.keyring(), after.encode());
             screen.print("Rotated " + config.keyring() + " from master key " + before.masterKeyId() + " to "
                     + after.masterKeyId() + ".");
+        }
+    }
+
+    @Command(
+            description = "Gives all nodes a new master key, and writes it to a new recovery file.",
+            footer = {
+                "",
+                "It is for nodes that can write their key file, as those from `meridian init`. If the file exists, its key is used.",
+                "",
+                "Examples:",
+                "  meridian encryption rotate-all meridian-recovery-2.txt"
+            })
+    static final class RotateAll extends RemoteCommand {
+        @Parameters(paramLabel = "FILE", description = "The new recovery file.")
+        private Path file = Path.of("");
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            // The key is on the disk before any node uses it.
+            boolean isNew = !disk.exists(file);
+            if (isNew) {
+                RecoveryFile.create(file.toAbsolutePath(), "# Root's password is not in this file.\n", disk);
+            }
+            String id;
+            try {
+                id = PkiApi.ROTATE_MASTER_KEY.send(cluster, new PkiApi.Secret(RecoveryFile.keyIn(file, disk)));
+            } catch (ApiFailure e) {
+                // After any other failure, some nodes may have the key.
+                if (isNew && (e.is(Refusal.Code.UNAUTHENTICATED) || e.is(Refusal.Code.PERMISSION_DENIED))) {
+                    disk.delete(file);
+                }
+                throw e;
+            }
+            if (!isNew) {
+                screen.print(file + " exists, so no new key was created.");
+            }
+            screen.print("All nodes use the master key " + id + ". Move " + file + " to a safe place.");
+            screen.print(
+                    "It opens all backups. The old key opens those of a location until that gets its next backup.");
         }
     }
 }

@@ -32,6 +32,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.api.Api;
 import meridian.base.Address;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
 import meridian.cli.certificate.ClusterAuthority;
@@ -111,6 +112,7 @@ final class RemoteOptions implements Remote {
 
     private @Nullable String password;
     private @Nullable SSLSocketFactory sockets;
+    private Bytes socketsCertificate = Bytes.EMPTY;
     private boolean isCertificateChecked;
     private final Installation installation;
     private final Screen screen;
@@ -304,8 +306,12 @@ final class RemoteOptions implements Remote {
     /** All requests of a command share the factory, which parses the files once and resumes TLS sessions. */
     private synchronized SSLSocketFactory sockets(ClientTls files) {
         try {
-            if (sockets == null) {
-                sockets = TlsFiles.clientSockets(files.authorities(), files.certificate(), files.key());
+            // A rotation replaces the certificate while `cert rotate` waits for it.
+            Path own = files.certificate();
+            Bytes current = Bytes.wrap(own != null && disk.exists(own) ? disk.read(own) : new byte[0]);
+            if (sockets == null || !current.equals(socketsCertificate)) {
+                sockets = TlsFiles.clientSockets(files.authorities(), own, files.key());
+                socketsCertificate = current;
             }
             return sockets;
         } catch (IllegalArgumentException | UncheckedIOException e) {

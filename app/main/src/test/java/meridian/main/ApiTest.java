@@ -68,8 +68,11 @@ class ApiTest {
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             entry("(apply|diff|(flow|scale) (check|preview|run|apply))", " HOME/file.yaml"),
             entry("flow package", " HOME/file.yaml --to s3://xyz/x.jar"),
-            entry("(?!(cache|zk|secret) set).* set", " x -f HOME/file.yaml"),
+            entry("(?!(cache|zk|secret|member) set).* set", " x -f HOME/file.yaml"),
             entry("export|query", " x"),
+            entry("cert issue", " x HOME/certificate"),
+            entry("encryption rotate-all", " HOME/recovery.txt"),
+            entry("cert revoke", " " + "0".repeat(32)),
             entry("model (show|compare|delete)", " x"),
             entry("model import", " x s3://x/x"),
             entry("files (mb|delete)", " s3://xyz"),

@@ -93,7 +93,8 @@ class NodeConfigTest {
                         false,
                         SandboxConfig.DEFAULT));
         assertThat(config.cluster())
-                .isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Optional.empty(), Duration.ofSeconds(10)));
+                .isEqualTo(new NodeConfig.Cluster(
+                        "meridian", List.of(), Optional.empty(), Duration.ofSeconds(10), Duration.ofDays(7)));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
         assertThat(config.client()).isEqualTo(plain("127.0.0.1:2379"));
         assertThat(config.metrics()).isEqualTo(plain("127.0.0.1:2381"));
@@ -108,6 +109,7 @@ class NodeConfigTest {
                 cluster:
                   name: orders
                   dead-after: 17s
+                  keep-deleted: 3d
                   self: {id: n2, peer: "10.0.0.2:2380", client: "https://10.0.0.2:2379", metrics: "https://10.0.0.2:2381"}
                   members:
                     - {id: n2, peer: "10.0.0.2:2380", client: "https://10.0.0.2:2379", metrics: "https://10.0.0.2:2381"}
@@ -353,7 +355,8 @@ class NodeConfigTest {
                                 "orders",
                                 List.of(member(2), member(3)),
                                 Optional.of(member(2)),
-                                Duration.ofSeconds(17)),
+                                Duration.ofSeconds(17),
+                                Duration.ofDays(3)),
                         new NodeConfig.Peer(
                                 new PortConfig(Address.parse("10.0.0.2:2380"), tls("a.pem", "b.pem", "/c.pem")),
                                 Optional.of(FOLDER.resolve("s.txt")),

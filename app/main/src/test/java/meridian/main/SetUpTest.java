@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import meridian.backup.BackupComponent;
 import meridian.base.Bytes;
@@ -26,6 +29,7 @@ import meridian.node.pki.FirstStart;
 import meridian.node.pki.JoinToken;
 import meridian.node.pki.KeyFolder;
 import meridian.server.Json;
+import meridian.server.Tasks;
 import meridian.sso.SsoComponent;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -312,5 +316,134 @@ class SetUpTest {
         operator.until("status", "renews its certificates");
         assertThat(operator.run("status")).doesNotContain("more days");
         assertThat(Authority.parse(Files.readAllBytes(own)).getNotAfter()).isAfter(aging.getNotAfter());
+    }
+
+    @Test
+    @Tag("long")
+    void the_authorities_are_rotated_while_a_client_writes() throws IOException {
+        init();
+        Host second = new Host(2);
+        TestCluster two = join(second);
+        ClusterCommands laptop = laptop();
+        laptop.done(login());
+        first.root.done("user create anna");
+        first.root.done("user grant anna root");
+        String old = issue("anna", "old");
+        X509Certificate before = first.certificate("nodes-authority.crt");
+        assertThat(first.root.fails("cert rotate --finish")).contains("No rotation has begun");
+
+        first.root.done("cert rotate");
+        laptop.done("login 127.0.0.1:" + port);
+        String fresh = issue("anna", "new");
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Integer> writes = CompletableFuture.supplyAsync(
+                () -> {
+                    int count = 0;
+                    for (ClusterCommands client = remoteClient(); !done.get(); count++) {
+                        assertThat(client.run("kv put counter " + count + fresh))
+                                .contains("OK");
+                    }
+                    return count;
+                },
+                Tasks.VIRTUAL);
+        try {
+            assertThat(remoteClient().done("kv put greeting hello" + old)).contains("OK");
+            second.root.done("cert rotate --finish");
+        } finally {
+            done.set(true);
+        }
+
+        assertThat(writes.join()).isPositive();
+        assertThat(second.certificate("nodes-authority.crt").getPublicKey()).isNotEqualTo(before.getPublicKey());
+        assertThat(Files.readString(second.keys.resolve("nodes-authority.crt"))).containsOnlyOnce("BEGIN");
+        remoteClient().fails("kv get greeting" + old.replace("old/nodes", "new/nodes"));
+        assertThat(laptop.done("kv get greeting")).contains("hello");
+        assertThat(new Host(3).root.fails("join " + token + new Host(3).options()))
+                .contains("another cluster");
+        two.restart(0);
+        assertThat(second.root.done("kv get greeting")).contains("hello");
+    }
+
+    /** Returns the options with which a command uses the new certificate. */
+    private String issue(String user, String name) {
+        Path files = folder.resolve(name);
+        first.root.done("cert issue " + user + " " + files);
+        return " --endpoints 127.0.0.1:%d --cacert %s/nodes-authority.crt --cert %2$s/client.crt --key %2$s/client.key"
+                .formatted(port, files);
+    }
+
+    private ClusterCommands remoteClient() {
+        Path home = folder.resolve("remote-client");
+        return new ClusterCommands(home, COMPONENTS).with("HOME", home.toString());
+    }
+
+    @Test
+    void a_revoked_certificate_is_refused_and_the_user_keeps_the_others() {
+        TestCluster node = init();
+        first.root.done("user create anna");
+        first.root.done("user grant anna root");
+        String stolen = issue("anna", "stolen");
+        String kept = issue("anna", "kept");
+        remoteClient().done("kv put greeting hello" + stolen);
+        ClusterCommands laptop = laptop();
+        laptop.done(login());
+        assertThat(laptop.fails("cert issue root " + folder.resolve("other"))).contains("An API token cannot");
+        assertThat(first.root.fails("cert revoke " + first.keys.resolve("node.crt")))
+                .contains("of a member");
+
+        first.root.done("cert revoke " + folder.resolve("stolen/client.crt"));
+
+        Await.until("it is refused", () -> remoteClient().exitCode("kv get greeting" + stolen) != 0);
+        assertThat(first.root.done("cert list")).containsPattern("anna .* yes").containsPattern("anna .* no");
+        node.restart(0);
+        remoteClient().fails("user list" + stolen);
+        assertThat(remoteClient().done("kv get greeting" + kept)).contains("hello");
+    }
+
+    @Test
+    void a_new_master_key_reaches_all_nodes_and_the_old_one_no_longer_opens_the_backups() throws IOException {
+        init();
+        Host second = new Host(2);
+        TestCluster two = join(second);
+        first.root.done("backup now");
+        Path recovery = folder.resolve("recovery-2.txt");
+
+        String verify = "backup verify " + folder.resolve("backups") + " --key-file ";
+
+        second.root.done("encryption rotate-all " + recovery);
+
+        first.root.done(verify + recovery);
+        assertThat(second.root.done("encryption rotate-all " + recovery)).contains("no new key");
+        assertThat(second.root.fails("encryption rotate-all " + first.home.resolve("meridian-recovery.txt")))
+                .contains("has been retired");
+        first.root.done("backup now");
+        first.root.done(verify + recovery);
+        assertThat(first.root.fails(verify + first.home.resolve("meridian-recovery.txt")))
+                .contains("Wrong master key");
+        two.stop();
+        Files.copy(recovery, second.keys.resolve("master.key"), StandardCopyOption.REPLACE_EXISTING);
+        two.start();
+        second.root.until("kv put greeting hello", "OK");
+    }
+
+    @Test
+    void doctor_names_a_clone_and_the_folder_that_fills_the_disk() throws IOException {
+        TestCluster one = init();
+        Host second = new Host(2);
+        TestCluster two = join(second);
+        two.stop();
+        Host clone = new Host(3);
+        for (Path file : Machine.disk().walk(second.home.resolve("data"))) {
+            Machine.disk().replace(clone.home.resolve(second.home.relativize(file)), Files.readAllBytes(file));
+        }
+        Files.writeString(clone.file, Files.readString(clone.file).replace("127.0.0.2:", "127.0.0.3:"));
+        two.start();
+
+        assertThatThrownBy(clone::start).hasMessageContaining("is a clone");
+        first.root.until("doctor", "is a clone of n2");
+
+        Files.write(Files.createDirectories(folder.resolve("backups")).resolve("large"), new byte[200 << 20]);
+        one.setFreeDisk(0, 0.05);
+        first.root.until("doctor", "largest folders are \\S+/backups \\(200");
     }
 }

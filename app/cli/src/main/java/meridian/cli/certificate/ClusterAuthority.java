@@ -19,6 +19,7 @@ import meridian.command.Screen;
 import meridian.node.pki.Authority;
 import meridian.node.pki.JoinToken;
 import meridian.node.pki.PkiApi;
+import meridian.server.CertifiedKey;
 import meridian.server.JdkTls;
 
 /** The CA that a node has named on a connection that nothing has authenticated. Only its fingerprint shows whose it is. */
@@ -57,7 +58,10 @@ public record ClusterAuthority(Address node, X509Certificate certificate) {
 
     /** Writes it to a file, if it has this fingerprint or that of the file, or if there is neither and the user confirms it. */
     public void trust(Path file, Optional<String> expected, Screen screen, Disk disk) {
-        Optional<String> known = expected.or(() -> fingerprintIn(file, disk));
+        List<String> before = fingerprintsIn(file, disk);
+        Optional<String> known = expected.or(() -> before.contains(fingerprint())
+                ? Optional.of(fingerprint())
+                : before.stream().findFirst());
         String shown = "The CA of " + node + " has the fingerprint " + fingerprint() + ".";
         String where = " `meridian member invite` on a node shows the right one.";
         if (known.isEmpty() && !screen.confirm(shown + where + " Is it the same?")) {
@@ -68,23 +72,28 @@ public record ClusterAuthority(Address node, X509Certificate certificate) {
         }
         ApiClient verified = clientIf(known.orElse(fingerprint()));
         try {
-            PkiApi.AUTHORITY.send(verified, new ApiCall.None(), TIMEOUT);
+            // During a rotation the verified node vouches for its other CA.
+            disk.replace(
+                    file,
+                    Bytes.utf8(PkiApi.AUTHORITY.send(verified, new ApiCall.None(), TIMEOUT))
+                            .array());
         } catch (Failure e) {
             throw new Failure(
                     e.getMessage() + " If the node's certificate lacks " + node.host()
                             + ", add that to its production.names.",
                     e);
         }
-        disk.replace(file, Authority.pem(certificate));
     }
 
-    private static Optional<String> fingerprintIn(Path file, Disk disk) {
+    private static List<String> fingerprintsIn(Path file, Disk disk) {
         try {
             return disk.exists(file)
-                    ? Optional.of(JoinToken.fingerprintOf(Authority.parse(disk.read(file))))
-                    : Optional.empty();
+                    ? CertifiedKey.certificates(Bytes.wrap(disk.read(file))).stream()
+                            .map(JoinToken::fingerprintOf)
+                            .toList()
+                    : List.of();
         } catch (GeneralSecurityException _) {
-            return Optional.empty();
+            return List.of();
         }
     }
 }

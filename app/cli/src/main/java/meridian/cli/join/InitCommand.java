@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.command.Failure;
 import meridian.command.PasswordSource;
@@ -117,9 +116,13 @@ public final class InitCommand extends SetUpCommand {
         files.put(KeyFolder.FIRST_START, Bytes.wrap(Json.encode(first)).toUtf8());
         // A restore takes the keyring of its backup.
         if (!recovers) {
-            writePrivate(
+            RecoveryFile.create(
                     recovery,
-                    recoveryText(config, password.isEmpty() ? first.rootPassword() : "the one that you chose"));
+                    "# The cluster: %s\n# The first password of root: %s\n"
+                            .formatted(
+                                    config.cluster().name(),
+                                    password.isEmpty() ? first.rootPassword() : "the one that you chose"),
+                    disk);
             files.put(
                     KeyFolder.KEYRING,
                     Bytes.wrap(Keyring.generate(masterKeys, disk).encode()).toUtf8());
@@ -164,17 +167,6 @@ public final class InitCommand extends SetUpCommand {
 
     private static String random(int bytes) {
         return HexFormat.of().formatHex(Machine.randomness().nextBytes(bytes));
-    }
-
-    /** The file is also valid wherever a master key is expected. */
-    private static byte[] recoveryText(NodeConfig config, String password) {
-        return Bytes.utf8("""
-                # The recovery file of the Meridian cluster "%s". Keep it away from the cluster's machines.
-                # Without it, the backups cannot be read. To restore one: meridian init --recover --recovery-file FILE
-                # The first password of root: %s
-                %s
-                """.formatted(config.cluster().name(), password, random(Encryption.KEY_BYTES)))
-                .array();
     }
 
     private void printNextSteps(Production production, JoinToken token, Path recovery) {

@@ -156,15 +156,15 @@ public final class JoinCommand extends SetUpCommand {
 
         // Written first, so that a folder without write access does not use up the token.
         KeyPair keys = Authority.newKeys();
-        writePrivate(tls.key(), Authority.pem(keys.getPrivate()));
+        disk.replacePrivately(tls.key(), Authority.pem(keys.getPrivate()), _ -> {});
         client.redeem(keys.getPublic())
                 .forEach((name, pem) ->
                         disk.replace(file.resolveSibling(name), Bytes.utf8(pem).array()));
         if (disk.exists(file)) {
-            writePrivate(Path.of(file + ".old"), disk.read(file));
+            disk.replacePrivately(Path.of(file + ".old"), disk.read(file), _ -> {});
         }
         // Written last: until then the join can be repeated.
-        writePrivate(file, Bytes.utf8(config.text()).array());
+        disk.replacePrivately(file, Bytes.utf8(config.text()).array(), _ -> {});
 
         screen.print("Configured " + config.node().id() + " for the cluster "
                 + config.cluster().name() + ".");

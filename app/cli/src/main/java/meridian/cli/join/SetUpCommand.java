@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Address;
@@ -78,7 +77,8 @@ abstract class SetUpCommand extends BaseCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            description = "Delete the data of the node that the package has started, even if it was used.")
+            description =
+                    "Delete the data of the node that the package has started, even if it was used; or of a clone, or a fenced node.")
     private boolean replaces;
 
     @Option(
@@ -114,6 +114,9 @@ abstract class SetUpCommand extends BaseCommand implements Callable<Integer> {
             return Optional.empty();
         }
         NodeConfig existing = ConfigFile.read(file, components, disk).config();
+        if (replaces && DataFolder.isBarred(existing.node().data(), disk)) {
+            return Optional.empty();
+        }
         if (!existing.cluster().members().isEmpty()
                 || existing.peer().port().tls().isPresent()) {
             throw new Failure(file + " already configures " + existing.node().id()
@@ -247,7 +250,7 @@ abstract class SetUpCommand extends BaseCommand implements Callable<Integer> {
                         config.cluster().name(),
                         config.client().listen().connectable().toString(),
                         rootOf(config));
-        writePrivate(
+        disk.replacePrivately(
                 file, Bytes.utf8(config.text()).array(), draft -> service.ifPresent(each -> each.grant(draft, keys)));
     }
 
@@ -297,23 +300,5 @@ abstract class SetUpCommand extends BaseCommand implements Callable<Integer> {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         }
-    }
-
-    /** Through an owner-only folder, so that no other user can open the file before its permissions are set. */
-    final void writePrivate(Path target, byte[] content) {
-        writePrivate(target, content, _ -> {});
-    }
-
-    /** @param finish gets the file before it has its name */
-    private void writePrivate(Path target, byte[] content, Consumer<Path> finish) {
-        Path staging = target.resolveSibling(".join");
-        Path draft = staging.resolve("draft");
-        disk.createPrivateFolder(staging);
-        disk.replace(draft, content);
-        disk.hide(draft);
-        finish.accept(draft);
-        disk.rename(draft, target);
-        disk.delete(staging);
-        disk.forceFolder(target.resolveSibling(""));
     }
 }
