@@ -88,6 +88,26 @@ boot() {
   disown
 }
 
+# limit_memory NODE BYTES: gives a machine that much memory and no swap. The node's JVM cannot see that limit, so it is told.
+limit_memory() {
+  local group
+  for group in $CGROUPS; do
+    if [ -e "$group/$1/memory.max" ]; then
+      echo "$2" >"$group/$1/memory.max"
+      echo 0 >"$group/$1/memory.swap.max"
+    elif [ -e "$group/$1/memory.limit_in_bytes" ]; then
+      echo "$2" >"$group/$1/memory.limit_in_bytes"
+      echo 0 >"$group/$1/memory.swappiness"
+    fi
+  done
+  on "$1" "systemctl set-environment MERIDIAN_JAVA_OPTIONS=-XX:MaxRAM=$2"
+}
+
+# memory_kills NODE: prints how many of its processes the kernel has killed for lack of memory.
+memory_kills() {
+  for group in $CGROUPS; do cat "$group/$1"/memory.{events,oom_control} 2>/dev/null || true; done | sed -n 's/^oom_kill //p'
+}
+
 # boot_with_ssh: starts n1 to n4, and lets root log in from each to all. They need the packages openssh-server and libwrap0.
 boot_with_ssh() {
   [ -e share/ssh-key ] || ssh-keygen -q -t ed25519 -N '' -f share/ssh-key
@@ -108,7 +128,7 @@ follow() {
   local block node job jobs nodes=("${@:3}")
   [ $# -gt 2 ] || nodes=(n1 n2 n3)
   rm -f block??
-  "$PROJECT/.ci/guide" "$PROJECT/docs/guides/$1.md" "$2" | sed "${edit-}" | csplit -sz -f block - '/^# On /' '{*}'
+  "$PROJECT/.ci/guide" "$(find "$PROJECT"/{docs/guides,docs/reference,testing/machines} -name "$1.md" | head -n 1)" "$2" | sed "${edit-}" | csplit -sz -f block - '/^# On /' '{*}'
   for block in block??; do
     case $(head -n 1 "$block") in
       "# On n"[1-4]) on "$(sed -n '1s/# On //p' "$block")" "$(<"$block")" ;;
