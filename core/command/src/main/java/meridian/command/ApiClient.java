@@ -116,7 +116,11 @@ public record ApiClient(String address, Optional<Supplier<SSLSocketFactory>> tls
         ApiError error = Json.MAPPER.readValue(body, ApiError.class);
         throw new ApiFailure(
                 error.code() == Refusal.Code.UNKNOWN_OUTCOME
-                        ? new ApiError(error.code(), error.message() + open)
+                        ? new ApiError(
+                                error.code(),
+                                error.message()
+                                        + (open.isEmpty() || error.message().endsWith(".") ? "" : ".")
+                                        + open)
                         : error);
     }
 }
