@@ -81,6 +81,10 @@ public final class NodeProcess {
         } finally {
             stopped.countDown();
         }
+        // A clone or a fenced node would be refused again at each restart.
+        if (failed.get() && DataFolder.isBarred(config.node().data(), ports.disk())) {
+            return EXIT_REMOVED;
+        }
         return failed.get() ? failureCode : EXIT_OK;
     }
 
