@@ -1,4 +1,4 @@
-# What the soak cluster changes in the commands of the guide "Run it in three regions".
+# What the soak cluster changes in the commands of testing/machines/manual-regions.md.
 
 # The cache keeps what it has acknowledged.
 s/regions: local/persistence: always/

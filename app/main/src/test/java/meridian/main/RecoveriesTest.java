@@ -193,4 +193,18 @@ class RecoveriesTest {
             assertThat(each.stored()).as(each.name).containsAll(each.acknowledged);
         }
     }
+
+    @Test
+    void an_application_that_is_deleted_under_load_returns_with_all_that_was_acknowledged() {
+        awaitProgress();
+
+        commands.done("app delete shop --yes" + at(0));
+        commands.done("app undelete shop" + at(0));
+        awaitProgress();
+        stopClients();
+
+        for (Ledger each : ledgers) {
+            assertThat(each.stored()).as(each.name).containsAll(each.acknowledged);
+        }
+    }
 }

@@ -320,7 +320,7 @@ class SetUpTest {
 
     @Test
     @Tag("long")
-    void the_authorities_are_rotated_while_a_client_writes() throws IOException {
+    void the_authorities_and_the_master_key_are_rotated_while_a_client_writes() throws IOException {
         init();
         Host second = new Host(2);
         TestCluster two = join(second);
@@ -340,7 +340,7 @@ class SetUpTest {
                 () -> {
                     int count = 0;
                     for (ClusterCommands client = remoteClient(); !done.get(); count++) {
-                        assertThat(client.run("kv put counter " + count + fresh))
+                        assertThat(client.run("kv put ledger/" + count + " written" + fresh))
                                 .contains("OK");
                     }
                     return count;
@@ -349,6 +349,7 @@ class SetUpTest {
         try {
             assertThat(remoteClient().done("kv put greeting hello" + old)).contains("OK");
             second.root.done("cert rotate --finish");
+            first.root.done("encryption rotate-all " + folder.resolve("recovery-2.txt"));
         } finally {
             done.set(true);
         }
@@ -361,7 +362,9 @@ class SetUpTest {
         assertThat(new Host(3).root.fails("join " + token + new Host(3).options()))
                 .contains("another cluster");
         two.restart(0);
-        assertThat(second.root.done("kv get greeting")).contains("hello");
+        assertThat(second.root.done("kv get ledger/ --prefix").lines())
+                .filteredOn(line -> line.contains("written"))
+                .hasSize(writes.join());
     }
 
     /** Returns the options with which a command uses the new certificate. */

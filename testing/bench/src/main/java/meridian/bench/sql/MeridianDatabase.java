@@ -31,6 +31,7 @@ final class MeridianDatabase extends DatabaseCluster {
 
     void delete(String name) {
         meridian("sql delete --yes " + name);
+        meridian("sql purge --yes " + name);
     }
 
     /** From 0. */
