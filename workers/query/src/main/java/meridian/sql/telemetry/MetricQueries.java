@@ -28,6 +28,10 @@ final class MetricQueries {
     private static final int POINTS_MAX = 2_000_000;
     private static final int KEYS_MAX = 20;
 
+    /** The processes of one instance, such as gunicorn's workers, send equal series. Only their start times tell them apart. */
+    private static final String STREAM =
+            "(hash(series_id, if(temporality = 'cumulative', start_timestamp, NULL)) >> 1)::BIGINT AS stream";
+
     private MetricQueries() {}
 
     static Results.Metric[] metrics(DuckDb database, Scan scan) {
@@ -81,8 +85,8 @@ final class MetricQueries {
                 "The metric has more than " + POINTS_MAX
                         + " points in this time: select a shorter one, or fewer series.");
         String sql = """
-                SELECT %s AS line, series_id, temporality = 'delta', epoch_ms(greatest(start_timestamp, exported)), epoch_ms(timestamp), value, sum, %s
-                %s ORDER BY line, series_id, timestamp""".formatted(
+                SELECT %s AS line, stream, temporality = 'delta', epoch_ms(greatest(start_timestamp, exported)), epoch_ms(timestamp), value, sum, %s
+                %s ORDER BY line, stream, timestamp""".formatted(
                         lineOf(search.by()),
                         statistic.isPercentile() ? "explicit_bounds, bucket_counts" : "NULL, NULL",
                         withExports(scan, points));
@@ -102,13 +106,14 @@ final class MetricQueries {
      */
     private static String withExports(Scan scan, Selection points) {
         return """
-                FROM (SELECT *, hash(resource_attributes) AS process %s) p
+                FROM (SELECT *, hash(resource_attributes) AS process, %1$s %2$s) p
                 LEFT JOIN (
-                  SELECT series_id, exported
-                  FROM (SELECT series_id, hash(resource_attributes) AS process, min(timestamp) AS first %<s AND temporality = 'cumulative' GROUP BY ALL) s
-                  ASOF JOIN (SELECT DISTINCT hash(resource_attributes) AS process, timestamp AS exported %s) e
+                  SELECT stream, exported
+                  FROM (SELECT %1$s, hash(resource_attributes) AS process, min(timestamp) AS first %2$s AND temporality = 'cumulative' GROUP BY ALL) s
+                  ASOF JOIN (SELECT DISTINCT hash(resource_attributes) AS process, timestamp AS exported %3$s) e
                     ON s.process = e.process AND first - INTERVAL 1 SECOND > exported
-                  WHERE first >= epoch_ms(%d)) USING (series_id)""".formatted(
+                  WHERE first >= epoch_ms(%4$d)) USING (stream)""".formatted(
+                        STREAM,
                         points,
                         new Selection(scan, TelemetryWorkerApi.METRIC_MARGIN_MILLIS),
                         scan.range().from());

@@ -196,7 +196,7 @@ record MetricRows(Metric metric, Batch.Source source, long sourceId, Batch batch
                 Values.name(metric.getDescription()),
                 attributes,
                 id,
-                type == MetricType.GAUGE ? "" : isDelta() ? "delta" : "cumulative",
+                metric.hasGauge() ? "" : isDelta() ? "delta" : "cumulative",
                 Math.max(0, header.startNanos / 1000),
                 value,
                 sum,

@@ -258,4 +258,25 @@ class MetricQueriesTest {
         assertThat(LongStream.range(0, 3).mapToObj(i -> limit.admits("count", i, i * SeriesLimit.PERIOD_MILLIS, 1)))
                 .containsExactly(true, false, true);
     }
+
+    @Test
+    void two_processes_of_one_instance_are_counted_apart() {
+        for (int export = 1; export <= 10; export++) {
+            count("web", "", 1, 15 * export, 30L * export);
+            count("web", "", 2, 15 * export + 1, 10L * export);
+        }
+        for (int process = 1; process <= 2; process++) {
+            metric("web", "active")
+                    .getSumBuilder()
+                    .setAggregationTemporality(AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE)
+                    .addDataPointsBuilder()
+                    .setStartTimeUnixNano(Tables.nanos(process))
+                    .setTimeUnixNano(Tables.nanos(15 + process))
+                    .setAsInt(process);
+        }
+        tables.add(Payload.Signal.METRICS, data);
+
+        assertThat(chart("count", Statistic.INCREASE, 0, 300, 300)).containsExactly(400.0);
+        assertThat(chart("active", Statistic.SUM, 0, 30, 30)).containsExactly(3.0);
+    }
 }
