@@ -25,6 +25,9 @@ public interface Telemetry {
     /** Records a line of a process's output. */
     void output(Source source, String line);
 
+    /** Records that an instance's process has ended, so that its gauges no longer count. */
+    void stopped(Source source);
+
     /**
      * Records a warning for the application that has the resource, if one has.
      *

@@ -182,6 +182,11 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
     }
 
     @Override
+    public void stopped(Source source) {
+        records.stopped(source);
+    }
+
+    @Override
     public void warning(ResourceId resource, String service, String message, Map<String, String> attributes) {
         tenants.ownerOfResource(resource)
                 .filter(application -> node.residencies()

@@ -97,6 +97,12 @@ final class InstanceLogs implements Logs, AutoCloseable {
                         .ifPresent(source -> telemetry.output(source, line.stripTrailing())));
     }
 
+    void noteStop(String target, String instance, ProcessTemplate template) {
+        node.services()
+                .find(Telemetry.class)
+                .ifPresent(telemetry -> sourceOf(target, instance, template).ifPresent(telemetry::stopped));
+    }
+
     /** Returns nothing for a process that is not of an application. */
     static Optional<Telemetry.Source> sourceOf(String target, String instance, ProcessTemplate template) {
         if (!(template instanceof ReleaseProcess process)) {

@@ -140,6 +140,7 @@ final class ManagedProcess implements Supervisor.Program {
         recentFailures.incrementAndGet();
         enter(Phase.BACK_OFF);
         log("-- " + exit.message());
+        agent.logs().noteStop(target, id, template);
         deregister();
         return !stopping.get();
     }
@@ -217,6 +218,7 @@ final class ManagedProcess implements Supervisor.Program {
                     supervisor.join().close();
                     run.ifPresent(Run::awaitExit);
                     log("-- stopped");
+                    agent.logs().noteStop(target, id, template);
                     stopped.complete(true);
                     agent.changed();
                 }

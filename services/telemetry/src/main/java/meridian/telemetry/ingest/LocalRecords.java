@@ -109,6 +109,18 @@ public final class LocalRecords implements AutoCloseable {
         }
     }
 
+    public void stopped(Telemetry.Source source) {
+        if (isEnabled()) {
+            ObjectNode metric = Json.object().put("name", Attributes.STOPPED_METRIC);
+            metric.putObject("gauge")
+                    .putArray("dataPoints")
+                    .addObject()
+                    .put("timeUnixNano", Long.toString(node.environment().clock().unixNanos()))
+                    .put("asInt", 1);
+            add(source, Payload.Signal.METRICS, metric);
+        }
+    }
+
     /** @param attributes texts and longs */
     static ObjectNode withAttributes(Map<String, ?> attributes) {
         ObjectNode owner = Json.object();

@@ -17,5 +17,8 @@ public final class Attributes {
     /** This is the name of a metric, which each application gets. Its attribute {@code reason} says why. */
     public static final String DROPPED_METRIC = "meridian.telemetry.dropped";
 
+    /** This is the name of a metric that has a point whenever the process of an instance has ended. */
+    public static final String STOPPED_METRIC = "meridian.instance.stopped";
+
     private Attributes() {}
 }

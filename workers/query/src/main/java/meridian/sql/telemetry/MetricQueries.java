@@ -1,4 +1,5 @@
 package meridian.sql.telemetry;
+import meridian.telemetry.api.Attributes;
 
 import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
@@ -35,7 +36,8 @@ final class MetricQueries {
     private MetricQueries() {}
 
     static Results.Metric[] metrics(DuckDb database, Scan scan) {
-        return describe(database, new Selection(scan), scan.limit()).toArray(Results.Metric[]::new);
+        Selection points = new Selection(scan).and("metric_name <> ?", Attributes.STOPPED_METRIC);
+        return describe(database, points, scan.limit()).toArray(Results.Metric[]::new);
     }
 
     /** If senders disagree about a metric's type, the newest point decides. */
@@ -85,11 +87,16 @@ final class MetricQueries {
                 "The metric has more than " + POINTS_MAX
                         + " points in this time: select a shorter one, or fewer series.");
         String sql = """
-                SELECT %s AS line, stream, temporality = 'delta', epoch_ms(greatest(start_timestamp, exported)), epoch_ms(timestamp), value, sum, %s
-                %s ORDER BY line, stream, timestamp""".formatted(
+                SELECT %s AS line, stream, temporality = 'delta', epoch_ms(greatest(start_timestamp, exported)), epoch_ms(timestamp), value, sum, %s,
+                  epoch_ms(stopped)
+                %s
+                LEFT JOIN (SELECT instance, max(timestamp) AS stopped %s GROUP BY instance) USING (instance)
+                ORDER BY line, stream, timestamp""".formatted(
                         lineOf(search.by()),
                         statistic.isPercentile() ? "explicit_bounds, bucket_counts" : "NULL, NULL",
-                        withExports(scan, points));
+                        withExports(scan, points),
+                        new Selection(scan, TelemetryWorkerApi.METRIC_MARGIN_MILLIS)
+                                .and("metric_name = ?", Attributes.STOPPED_METRIC));
         List<Results.Line> lines = database.query(sql, rows -> largestLines(rows, scan, metric.type(), statistic));
         return new Results.MetricChart(
                 scan.range(),
@@ -148,7 +155,8 @@ final class MetricQueries {
                         rows.getDouble(6),
                         rows.getDouble(7),
                         list(rows, 8, Double.class),
-                        list(rows, 9, Long.class)));
+                        list(rows, 9, Long.class),
+ rows.getLong(10)));
             }
             List<Results.Point> points = steps.points(statistic);
             if (!points.isEmpty() && lines.add(new Results.Line(name, points)) && lines.size() > scan.limit() + 1) {

@@ -1,4 +1,5 @@
 package meridian.sql.telemetry;
+import java.util.ArrayList;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
@@ -22,10 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A point of a counter or a histogram reports an increase since an earlier time. That increase is spread evenly over its interval, so
  * the increases of all steps add up to the true total, however the exports are timed.
+ *
+ * <p>A gauge has a value at the end of each step, from the series that still exist then. A series ends when its instance stops. If that
+ * was not recorded, as after the loss of its node, it ends when its next point is overdue.
  */
 final class MetricSteps {
     /** Each step may hold this many different buckets. */
     private static final int BUCKETS_MAX = 5000;
+
+    /** Instances are told to export this often. A series is assumed to do so until it shows a longer interval. */
+    private static final long INTERVAL_MILLIS_MIN = 15_000;
+
+    /** Nodes store their points at different times, so one export may seem to be missing. */
+    private static final double INTERVALS_UNTIL_OVERDUE = 2.5;
 
     private final TimeRange range;
     private final long stepMillis;
@@ -41,11 +51,15 @@ final class MetricSteps {
 
     private long lastStep;
 
+    /** It is the longest time between two points of the current gauge. */
+    private long intervalMillis = INTERVAL_MILLIS_MIN;
+
     /**
      * One point.
      *
      * @param startMillis 0 if it is unknown
      * @param value the count, for a histogram
+     * @param stoppedMillis when its instance has last stopped; 0 if it has not
      */
     record Sample(
             long series,
@@ -55,7 +69,11 @@ final class MetricSteps {
             double value,
             double sum,
             List<Double> bounds,
-            List<Long> counts) {}
+            List<Long> counts,
+            long stoppedMillis) {}
+
+    /** The last value of a gauge's series. */
+    private record Last(double value, long overdueMillis, long stoppedMillis) {}
 
     private record Bucket(double lower, double upper) {
 
@@ -67,7 +85,12 @@ final class MetricSteps {
 
     private static final class Step {
         final DoubleSummaryStatistics values = new DoubleSummaryStatistics();
-        final DoubleSummaryStatistics lastValues = new DoubleSummaryStatistics();
+
+        /** Has the values of the series that go on after the step. */
+        final DoubleSummaryStatistics continuing = new DoubleSummaryStatistics();
+
+        final List<Last> ending = new ArrayList<>();
+        long newestMillis;
         final Map<Bucket, Double> buckets = new HashMap<>();
         double increase;
         double sum;
@@ -107,13 +130,52 @@ final class MetricSteps {
     }
 
     private void addGauge(Sample next) {
-        if (next.millis >= range.from() && next.millis < range.to()) {
-            if (previous != null && stepOf(previous.millis) != stepOf(next.millis)) {
-                at(previous.millis).lastValues.accept(previous.value);
-            }
-            at(next.millis).values.accept(next.value);
-            previous = next;
+        if (previous != null && next.millis - previous.millis > TelemetryWorkerApi.METRIC_MARGIN_MILLIS) {
+            endSeries(previous);
         }
+        if (previous != null) {
+            intervalMillis = Math.max(intervalMillis, next.millis - previous.millis);
+            for (long from = Math.max(previous.millis, range.from());
+                    from < range.to() && endOf(stepOf(from)) <= next.millis;
+                    from = endOf(stepOf(from))) {
+                at(from).continuing.accept(previous.value);
+            }
+        }
+        if (next.millis >= range.from() && next.millis < range.to()) {
+            Step step = at(next.millis);
+            step.values.accept(next.value);
+            step.newestMillis = Math.max(step.newestMillis, next.millis);
+        }
+        previous = next;
+    }
+
+    private void endGauge(Sample point) {
+        Last last = new Last(
+                point.value,
+                point.millis + (long) (INTERVALS_UNTIL_OVERDUE * intervalMillis),
+                point.stoppedMillis >= point.millis ? point.stoppedMillis : Long.MAX_VALUE);
+        for (long from = Math.max(point.millis, range.from());
+                from < Math.min(range.to(), last.overdueMillis);
+                from = endOf(stepOf(from))) {
+            at(from).ending.add(last);
+        }
+        intervalMillis = INTERVAL_MILLIS_MIN;
+    }
+
+    /** If all instances have stopped by the end of the step, it returns their values at the step's newest point. */
+    private static DoubleSummaryStatistics gaugeAt(Step step, long endMillis) {
+        DoubleSummaryStatistics values = new DoubleSummaryStatistics();
+        values.combine(step.continuing);
+        List<Last> current = step.ending.stream()
+                .filter(last -> Math.min(last.overdueMillis, last.stoppedMillis) >= step.newestMillis)
+                .toList();
+        boolean anyRuns = values.getCount() > 0 || current.stream().anyMatch(last -> last.stoppedMillis >= endMillis);
+        for (Last last : current) {
+            if (last.stoppedMillis >= endMillis || !anyRuns) {
+                values.accept(last.value);
+            }
+        }
+        return values;
     }
 
     private void addIncrease(Sample next) {
@@ -187,8 +249,8 @@ final class MetricSteps {
     /** If its next point is not overdue yet, a series is assumed to keep the rate of its last step. Otherwise each rate would end with a dip. */
     private void endSeries(Sample last) {
         if (type == MetricType.GAUGE) {
-            at(last.millis).lastValues.accept(last.value);
-        } else if (lastStepIncrease != 0 && range.to() - last.millis < 2 * (last.millis - previousSince)) {
+            endGauge(last);
+        } else if (lastStepIncrease != 0 && last.stoppedMillis < last.millis && range.to() - last.millis < 2 * (last.millis - previousSince)) {
             double perMilli = lastStepIncrease / (last.millis - lastStep);
             for (long from = last.millis; from < range.to(); from = endOf(stepOf(from))) {
                 at(from).unreported += perMilli * (endOf(stepOf(from)) - from);
@@ -203,18 +265,18 @@ final class MetricSteps {
             endSeries(previous);
         }
         return steps.entrySet().stream()
-                .map(each -> new Results.Point(
-                        each.getKey(), valueOf(statistic, each.getValue(), endOf(each.getKey()) - each.getKey())))
+                .filter(each -> type != MetricType.GAUGE || each.getValue().values.getCount() > 0)
+                .map(each -> new Results.Point(each.getKey(), valueOf(statistic, each.getValue(), each.getKey())))
                 .filter(point -> Double.isFinite(point.value()))
                 .toList();
     }
 
-    private double valueOf(Statistic statistic, Step step, long millis) {
+    private double valueOf(Statistic statistic, Step step, long start) {
         return switch (statistic) {
-            case RATE -> (step.increase + step.unreported) * 1000 / millis;
+            case RATE -> (step.increase + step.unreported) * 1000 / (endOf(start) - start);
             case INCREASE -> step.increase;
-            case SUM -> step.lastValues.getSum();
-            case AVG -> type == MetricType.GAUGE ? step.lastValues.getAverage() : step.sum / step.increase;
+            case SUM -> gaugeAt(step, endOf(start)).getSum();
+            case AVG -> type == MetricType.GAUGE ? gaugeAt(step, endOf(start)).getAverage() : step.sum / step.increase;
             case MIN -> step.values.getMin();
             case MAX -> step.values.getMax();
             case P50, P90, P95, P99 -> quantile(step.buckets, statistic.quantile());

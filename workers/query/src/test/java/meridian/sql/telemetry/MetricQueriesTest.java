@@ -1,4 +1,6 @@
 package meridian.sql.telemetry;
+import io.opentelemetry.proto.resource.v1.Resource;
+import io.opentelemetry.proto.metrics.v1.Gauge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -245,7 +247,7 @@ class MetricQueriesTest {
     @Test
     void a_histogram_without_bounds_has_no_percentiles() {
         MetricSteps steps = new MetricSteps(new TimeRange(0, 10), 10, MetricType.HISTOGRAM);
-        steps.add(new MetricSteps.Sample(1, true, 1, 2, 3, 9, List.of(), List.of(3L)));
+        steps.add(new MetricSteps.Sample(1, true, 1, 2, 3, 9, List.of(), List.of(3L), 0));
 
         assertThat(steps.points(Statistic.P95)).isEmpty();
         assertThat(steps.points(Statistic.AVG)).containsExactly(new Results.Point(0, 3));
@@ -278,5 +280,52 @@ class MetricQueriesTest {
 
         assertThat(chart("count", Statistic.INCREASE, 0, 300, 300)).containsExactly(400.0);
         assertThat(chart("active", Statistic.SUM, 0, 30, 30)).containsExactly(3.0);
+    }
+
+    private void gauge(String instance, String name, int value, int... seconds) {
+        Gauge.Builder points = data.addResourceMetricsBuilder()
+                .setResource(Resource.newBuilder().addAttributes(Tables.attribute(Attributes.INSTANCE, instance)))
+                .addScopeMetricsBuilder()
+                .addMetricsBuilder()
+                .setName(name)
+                .getGaugeBuilder();
+        for (int second : seconds) {
+            points.addDataPointsBuilder().setTimeUnixNano(Tables.nanos(second)).setAsInt(value);
+        }
+    }
+
+    @Test
+    void a_release_and_its_rollback_do_not_multiply_a_gauge() {
+        gauge("first", "depth", 60, 15, 30, 45, 52);
+        gauge("first", Attributes.STOPPED_METRIC, 1, 53);
+        gauge("second", "depth", 60, 50, 65, 72);
+        gauge("second", Attributes.STOPPED_METRIC, 1, 73);
+        gauge("third", "depth", 60, 70);
+        tables.add(Payload.Signal.METRICS, data);
+
+        assertThat(chart("depth", Statistic.SUM, 0, 75, 75)).containsExactly(60.0);
+        assertThat(chart("depth", Statistic.SUM, 0, 75, 15)).containsOnly(60.0);
+        assertThat(MetricQueries.metrics(tables.database, tables.scan(TelemetryTable.METRICS, Map.of())))
+                .extracting(Results.Metric::name)
+                .containsExactly("depth");
+    }
+
+    @Test
+    void the_gauge_of_a_lost_node_counts_until_it_is_overdue() {
+        gauge("lost", "depth", 5, 1, 16, 31);
+        gauge("running", "depth", 1, 10, 25, 40, 55, 70, 85);
+        tables.add(Payload.Signal.METRICS, data);
+
+        assertThat(chart("depth", Statistic.SUM, 0, 90, 15)).containsExactly(6.0, 6.0, 6.0, 6.0, 1.0, 1.0);
+        assertThat(chart("depth", Statistic.SUM, 0, 90, 90)).containsExactly(1.0);
+    }
+
+    @Test
+    void instances_that_export_less_often_than_once_in_a_step_are_still_added() {
+        gauge("one", "depth", 1, 1, 61, 121);
+        gauge("other", "depth", 2, 31, 91);
+        tables.add(Payload.Signal.METRICS, data);
+
+        assertThat(chart("depth", Statistic.SUM, 45, 135, 15)).containsExactly(3.0, 3.0, 3.0);
     }
 }
