@@ -64,13 +64,15 @@ export function Services({ app }: { app: string }) {
   const firing = alerts.value?.filter((alert) => alert.phase === "FIRING") ?? [];
 
   function summary({ groups }: TelemetryRequests) {
-    const slowest = groups.toSorted((a, b) => b.total.p95 - a.total.p95)[0];
+    // The gateway's time includes that of the services, so it would always be the slowest.
+    const services = groups.length > 1 ? groups.filter(({ name }) => name !== "gateway") : groups;
+    const slowest = services.toSorted((a, b) => b.total.p95 - a.total.p95)[0];
     const worst = groups.toSorted((a, b) => errorShare(b.total) - errorShare(a.total))[0];
     if (!slowest || !worst) return <NoRequests />;
     const title = worst.total.errors ? `${percent(errorShare(worst.total))} of the requests to ${worst.name} failed` : "No request failed";
     return (
       <Summary state={firing.length ? "bad" : failing(worst) ? "look" : "well"} title={firing.length ? `${several(firing.length, "alert is", "alerts are")} firing` : title}>
-        {several(groups.length, "service")} of {app} served requests. The slowest is {slowest.name}, with a p95 of {duration(slowest.total.p95)}.
+        {several(services.length, "service")} of {app} served requests. The slowest is {slowest.name}, with a p95 of {duration(slowest.total.p95)}.
       </Summary>
     );
   }

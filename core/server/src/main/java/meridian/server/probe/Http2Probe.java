@@ -54,7 +54,8 @@ public final class Http2Probe {
                 .path(request.path())
                 .scheme(isSecure ? "https" : "http")
                 .authority(request.host())
-                .set(HttpHeaderNames.USER_AGENT, ProbeRequest.AGENT);
+                .set(HttpHeaderNames.USER_AGENT, ProbeRequest.AGENT)
+.set("traceparent", ProbeRequest.TRACEPARENT);
         request.headers().iteratorCharSequence().forEachRemaining(one -> head.set(one.getKey(), one.getValue()));
         return head;
     }

@@ -28,7 +28,12 @@ public record ProbeRequest(HttpMethod method, String path, String host, HttpHead
     /** Less than HTTP/2's initial flow control window. */
     public static final int BODY_MAX = 32_768;
 
-    static final String AGENT = "meridian-health";
+    public static final String AGENT = "meridian-health";
+
+    /** All health checks belong to this trace. It is not sampled, so an OpenTelemetry SDK records no spans for them by default. */
+    public static final String TRACE_ID = "6d6572696469616e2d6865616c746821";
+
+    static final String TRACEPARENT = "00-" + TRACE_ID + "-0000000000000001-00";
 
     private static final int FINAL_FROM = 200;
 
@@ -75,6 +80,7 @@ public record ProbeRequest(HttpMethod method, String path, String host, HttpHead
                 .set(headers)
                 .set(HttpHeaderNames.HOST, host)
                 .set(HttpHeaderNames.USER_AGENT, AGENT)
+                .set("traceparent", TRACEPARENT)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         if (!body.isEmpty() || method.equals(HttpMethod.POST) || method.equals(HttpMethod.PUT)) {
             request.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length());

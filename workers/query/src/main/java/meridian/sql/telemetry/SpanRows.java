@@ -1,4 +1,5 @@
 package meridian.sql.telemetry;
+import meridian.server.probe.ProbeRequest;
 
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status;
@@ -39,6 +40,9 @@ final class SpanRows {
             return;
         }
         Map<String, String> attributes = Values.attributes(span.getAttributesList());
+        if (isOfHealthCheck(span, attributes)) {
+            return;
+        }
         Peer peer = peerOf(span.getKind(), attributes);
         String weight = attributes.getOrDefault(Attributes.WEIGHT, "");
         batch.row(
@@ -61,6 +65,13 @@ final class SpanRows {
                 peer.kind,
                 peer.name,
                 WEIGHT.matcher(weight).matches() ? Long.parseLong(weight) : 1L);
+    }
+
+    /** Health checks do not pass through the gateway, so a client cannot hide from it by imitating one. */
+    private static boolean isOfHealthCheck(Span span, Map<String, String> attributes) {
+        return !attributes.containsKey(Attributes.UPSTREAM)
+                && (Values.id(span.getTraceId(), TRACE_ID_BYTES).equals(ProbeRequest.TRACE_ID)
+                        || Values.first(attributes, "user_agent.original", "http.user_agent").equals(ProbeRequest.AGENT));
     }
 
     private static String kindOf(Span span) {

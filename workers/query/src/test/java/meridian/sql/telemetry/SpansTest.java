@@ -1,4 +1,5 @@
 package meridian.sql.telemetry;
+import meridian.server.probe.ProbeRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -230,5 +231,19 @@ class SpansTest {
                         tables.database, tables.scan(TelemetryTable.LOGS, Map.of("level", "WARN", "text", "ERROR"))))
                 .extracting(Results.LogRecord::traceId)
                 .containsExactly(id);
+    }
+
+    @Test
+    void health_checks_are_not_requests() {
+        ByteString ofChecks = ByteString.fromHex(ProbeRequest.TRACE_ID);
+        send(
+                "web",
+                span(1, 1, 0, "SERVER", "user_agent.original=curl"),
+                span(2, 2, 0, "SERVER", "user_agent.original=meridian-health"),
+                span(3, 3, 1, "SERVER").setTraceId(ofChecks),
+                span(3, 4, 3, "CLIENT").setTraceId(ofChecks));
+        send("gateway", span(3, 5, 1, "SERVER", "meridian.upstream=web").setTraceId(ofChecks));
+
+        assertThat(tables.select("span_name", TelemetryTable.SPANS)).containsExactlyInAnyOrder("span 1", "span 5");
     }
 }
