@@ -1,7 +1,7 @@
 import type { TelemetryLogRecord } from "@console/api";
 import { Empty, Facts, Mark, Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
-import { change, currentRange, type Filter, Filters, Loaded, originFacts, param, params, REGION, SERVICE, Time, useSearch, view } from "./search";
+import { ATTRIBUTE, change, currentRange, type Filter, Filters, Loaded, originFacts, param, params, REGION, SERVICE, Time, useSearch, view } from "./search";
 
 const LIMIT = 100;
 const TAIL_REFRESH = 2000;
@@ -12,6 +12,7 @@ const FILTERS: Filter[] = [
   SERVICE,
   { name: "instance", title: "Instance" },
   REGION,
+  ATTRIBUTE,
   { name: "trace", title: "Trace id" },
   { name: "span", title: "Span id" },
 ];

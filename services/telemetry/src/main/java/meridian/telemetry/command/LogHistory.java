@@ -35,13 +35,16 @@ public final class LogHistory {
     @Option(names = "--trace", paramLabel = "ID", description = "Only records of this trace.")
     private @Nullable String trace;
 
+    @Option(names = "--attribute", paramLabel = "KEY=VALUE", description = "Only records with this attribute, or this field in JSON.")
+    private @Nullable String attribute;
+
     private Set<Results.LogRecord> seen = Set.of();
     private long sinceMicros;
 
     /** What was sent without an application has no instances, and so only stored logs. */
     public boolean isNeededFor(String application) {
         return application.equals(Tenants.DEFAULT)
-                || Stream.of(period.from, period.to, period.region, text, level, trace)
+                || Stream.of(period.from, period.to, period.region, text, level, trace, attribute)
                         .anyMatch(Objects::nonNull);
     }
 
@@ -68,6 +71,7 @@ public final class LogHistory {
                                 text,
                                 trace,
                                 null,
+                                attribute,
                                 isFirst ? count : FOLLOWED_MAX)))
                 .reversed();
         List<Results.LogRecord> added = found.stream()

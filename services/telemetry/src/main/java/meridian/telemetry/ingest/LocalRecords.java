@@ -193,7 +193,7 @@ public final class LocalRecords implements AutoCloseable {
                 "{\"resourceMetrics\":[{\"resource\":%s,\"scopeMetrics\":[{\"scope\":%s,\"metrics\":%s}]}]}";
         };
         String json = template.formatted(
-                withAttributes(resourceOf(group.source)), Json.object().put("name", "meridian"), records);
+                withAttributes(resourceOf(group.source)), Json.object().put("name", Attributes.NODE_SCOPE), records);
         try {
             intake.accept(
                     group.source.application(),

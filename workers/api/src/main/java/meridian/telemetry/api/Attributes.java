@@ -20,5 +20,8 @@ public final class Attributes {
     /** This is the name of a metric that has a point whenever the process of an instance has ended. */
     public static final String STOPPED_METRIC = "meridian.instance.stopped";
 
+    /** This is the name of the scope of all that the node records itself. */
+    public static final String NODE_SCOPE = "meridian";
+
     private Attributes() {}
 }

@@ -78,6 +78,7 @@ public final class Searches {
 
             @Nullable String trace,
             @Nullable String span,
+            @JsonPropertyDescription("KEY=VALUE, also of a body that is JSON.") @Nullable String attribute,
             @Nullable Integer limit) {}
 
     public record MetricSearch(

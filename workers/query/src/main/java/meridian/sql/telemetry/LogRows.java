@@ -1,4 +1,6 @@
 package meridian.sql.telemetry;
+import meridian.telemetry.api.Attributes;
+import java.util.List;
 
 import io.opentelemetry.proto.logs.v1.LogRecord;
 import io.opentelemetry.proto.logs.v1.LogsDataOrBuilder;
@@ -15,6 +17,10 @@ final class LogRows {
     private static final String LEVELS = "(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)";
     private static final Pattern LEVEL =
             Pattern.compile("(?:(?i:(?:level|severity)\"?[:=] ?\"?%s)|\\b%<s)(?i:ING)?\\b".formatted(LEVELS));
+
+    /** Pino and Bunyan write 10 for the lowest level, and 60 for the highest. */
+    private static final Pattern NUMERIC_LEVEL = Pattern.compile("\"level\": ?([1-6])0[,}]");
+
     private static final Pattern TRACE =
             Pattern.compile("(?:(?i:trace[_.]?id)\"?[:=] ?\"?|traceparent='00-)([0-9a-f]{32})\\b");
     private static final Pattern SPAN = Pattern.compile("(?i:span[_.]?id)\"?[:=] ?\"?([0-9a-f]{16})\\b");
@@ -26,7 +32,10 @@ final class LogRows {
             Batch.Source process = batch.source(resource.getResource());
             for (var scope : resource.getScopeLogsList()) {
                 Batch.Source source = process.in(scope.getScope());
-                scope.getLogRecordsList().stream()
+                List<LogRecord> records = scope.getScope().getName().equals(Attributes.NODE_SCOPE)
+                        ? OutputLines.join(scope.getLogRecordsList())
+                        : scope.getLogRecordsList();
+                records.stream()
                         .filter(_ -> batch.takesMore())
                         .forEach(log -> add(log, source, batch));
             }
@@ -55,7 +64,11 @@ final class LogRows {
                 Values.json(Values.attributes(log.getAttributesList())));
     }
 
-    private static int severityIn(String text) {
+    static int severityIn(String text) {
+        Matcher number = NUMERIC_LEVEL.matcher(text);
+        if (number.find()) {
+            return List.of(Searches.Level.values()).get(Integer.parseInt(number.group(1)) - 1).number();
+        }
         Matcher level = LEVEL.matcher(text);
         return level.find()
                 ? Searches.Level.valueOf(Objects.requireNonNullElse(level.group(1), level.group(2))

@@ -87,7 +87,8 @@ final class RecordQueries {
                         search.level() == null ? null : search.level().number())
                 .and("contains(lower(body), lower(?))", search.text())
                 .and("trace_id = lower(?)", search.trace())
-                .and("span_id = lower(?)", search.span());
+                .and("span_id = lower(?)", search.span())
+                .withAttributeOrField("log_attributes", "body", search.attribute());
         String sql =
                 "SELECT *, sum(strlen(body || log_attributes)) OVER () AS size FROM (SELECT %s, severity_text, body, log_attributes %s ORDER BY timestamp DESC LIMIT %d) ORDER BY micros DESC"
                         .formatted(ORIGIN, matching, scan.limit());

@@ -35,19 +35,36 @@ final class Selection {
     /** @param pair {@code KEY=VALUE}, of the row's own attributes or of its resource */
     Selection withAttribute(String column, @Nullable String pair) {
         if (pair != null) {
-            String[] parts = pair.split("=", 2);
-            Refusal.unless(parts.length == 2, INVALID, "An attribute is written as KEY=VALUE.");
-            sql.append(" AND ")
-                    .append(attribute(column, parts[0]))
-                    .append(" = ")
-                    .append(literal(parts[1]));
+            String[] parts = split(pair);
+            sql.append(" AND %s = %s".formatted(attribute(column, parts[0]), literal(parts[1])));
         }
         return this;
     }
 
+    /** As above, or a field of a text that is JSON. A dot in the key also leads into a nested object. */
+    Selection withAttributeOrField(String column, String text, @Nullable String pair) {
+        if (pair != null) {
+            String[] parts = split(pair);
+            String pointer = pointerTo(parts[0]);
+            sql.append(" AND (%s = %s OR CASE WHEN starts_with(%s, '{') AND json_valid(%3$s) THEN list_contains(json_extract_string(%3$s, [%s, %s]), %2$s) END)"
+                    .formatted(attribute(column, parts[0]), literal(parts[1]), text, literal(pointer), literal(pointer.replace('.', '/'))));
+        }
+        return this;
+    }
+
+    private static String[] split(String pair) {
+        String[] parts = pair.split("=", 2);
+        Refusal.unless(parts.length == 2, INVALID, "An attribute is written as KEY=VALUE.");
+        return parts;
+    }
+
+    private static String pointerTo(String key) {
+        return "/" + key.replace("~", "~0").replace("/", "~1");
+    }
+
     /** Returns the expression for an attribute's value, which is empty if it is not set. */
     static String attribute(String column, String key) {
-        String pointer = literal("/" + key.replace("~", "~0").replace("/", "~1"));
+        String pointer = literal(pointerTo(key));
         return "coalesce(json_extract_string(%s, %s), json_extract_string(resource_attributes, %<s), '')"
                 .formatted(column, pointer);
     }
