@@ -290,6 +290,12 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
                     self + " has refused telemetry",
                     "More arrives than it can store. Senders retry for a while, and then drop it."));
         }
+        if (counters.denied().hasGrownRecently()) {
+            problems.add(
+                    Problem.advice(
+                            self + " has refused telemetry from a sender without permission",
+                            "Each request needs a token in its header Authorization. A program that ignores OTEL_EXPORTER_OTLP_HEADERS needs that header in its own settings."));
+        }
         alerts.errors()
                 .forEach(error -> problems.add(Problem.warning(
                         "Alerts of applications do not work",

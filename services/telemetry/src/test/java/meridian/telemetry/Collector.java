@@ -15,7 +15,7 @@ import meridian.base.Bytes;
 /** An HTTP server that keeps the requests that it accepts. */
 final class Collector implements AutoCloseable {
     /** It responds to this body with an internal error. */
-    static final String POISON = "poison";
+    static final String POISON = "{\"poison\": true}";
 
     final List<Received> received = new CopyOnWriteArrayList<>();
     volatile boolean isDown;

@@ -96,15 +96,16 @@ class ReceiverTest {
     @Test
     void a_request_that_the_endpoint_fails_on_does_not_hold_up_the_next() {
         node.send("shop", "logs", Collector.POISON);
-        node.send("shop", "logs", "next");
+        node.send("shop", "logs", "{}");
 
         assertThat(await("two requests", () -> collector.bodies("/v1/logs"), all -> all.size() > 1))
-                .containsExactly(Collector.POISON, "next");
+                .containsExactly(Collector.POISON, "{}");
     }
 
     @Test
     void a_wrong_request_is_refused_with_its_reason() {
         assertThat(node.post("profiles", "{}")).startsWith("404");
+        assertThat(node.post("logs", "{not json")).startsWith("400").contains("not a JSON object");
         assertThat(node.post("logs", "{}", "content-type: text/plain")).startsWith("415");
         assertThat(node.post("logs", "{}", "content-encoding: zstd"))
                 .startsWith("415")
@@ -122,7 +123,8 @@ class ReceiverTest {
     void a_flood_gets_a_retryable_refusal_and_spares_other_applications() {
         collector.isDown = true;
         List<String> responses = IntStream.range(0, 10)
-                .mapToObj(_ -> node.post("logs", "x".repeat(200_000)).substring(0, 3))
+                .mapToObj(
+                        _ -> node.post("logs", "{" + " ".repeat(200_000) + "}").substring(0, 3))
                 .toList();
 
         assertThat(responses).startsWith("200", "200", "200", "429").endsWith("429");
@@ -143,6 +145,7 @@ class ReceiverTest {
             assertThat(node.post("logs", "{}", "meridian-application: shop", token + "x"))
                     .startsWith("401");
             assertThatThrownBy(() -> export("x", "identity")).hasMessageStartingWith("UNAUTHENTICATED");
+            node.commands.until("doctor --user root", "from a sender without permission");
             assertThat(node.post("logs", "{}", token)).startsWith("403").contains("write default --on telemetry");
             assertThat(node.post("logs", "{}", "meridian-application: shop", token))
                     .startsWith("200");

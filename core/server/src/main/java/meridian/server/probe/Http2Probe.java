@@ -55,7 +55,7 @@ public final class Http2Probe {
                 .scheme(isSecure ? "https" : "http")
                 .authority(request.host())
                 .set(HttpHeaderNames.USER_AGENT, ProbeRequest.AGENT)
-.set("traceparent", ProbeRequest.TRACEPARENT);
+                .set("traceparent", ProbeRequest.TRACEPARENT);
         request.headers().iteratorCharSequence().forEachRemaining(one -> head.set(one.getKey(), one.getValue()));
         return head;
     }

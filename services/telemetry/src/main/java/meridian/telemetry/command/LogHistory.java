@@ -35,7 +35,10 @@ public final class LogHistory {
     @Option(names = "--trace", paramLabel = "ID", description = "Only records of this trace.")
     private @Nullable String trace;
 
-    @Option(names = "--attribute", paramLabel = "KEY=VALUE", description = "Only records with this attribute, or this field in JSON.")
+    @Option(
+            names = "--attribute",
+            paramLabel = "KEY=VALUE",
+            description = "Only records with this attribute, or this field in JSON.")
     private @Nullable String attribute;
 
     private Set<Results.LogRecord> seen = Set.of();

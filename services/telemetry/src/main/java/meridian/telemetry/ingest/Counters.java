@@ -10,11 +10,12 @@ import meridian.base.Ticker;
  * @param refused requests that their senders should repeat
  * @param dropped items that are lost
  * @param notForwarded requests that the other endpoint will not get
+ * @param denied requests without a valid token, or without the permission
  */
-public record Counters(Counter receivedBytes, Counter refused, Counter dropped, Counter notForwarded) {
+public record Counters(Counter receivedBytes, Counter refused, Counter dropped, Counter notForwarded, Counter denied) {
 
     public Counters(Ticker ticker) {
-        this(new Counter(ticker), new Counter(ticker), new Counter(ticker), new Counter(ticker));
+        this(new Counter(ticker), new Counter(ticker), new Counter(ticker), new Counter(ticker), new Counter(ticker));
     }
 
     /** A total that remembers when it has last grown. */

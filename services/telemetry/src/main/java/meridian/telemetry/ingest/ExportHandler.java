@@ -172,6 +172,7 @@ final class ExportHandler extends SimpleChannelInboundHandler<HttpObject> {
     private void respond(ChannelHandlerContext context, Export export) {
         export.release();
         server.intake.counters().refused().add(export.rejection != null && export.rejection.isRetryable() ? 1 : 0);
+        server.intake.counters().denied().add(export.rejection != null && export.rejection.isDenial() ? 1 : 0);
         ChannelFuture written = context.writeAndFlush(export.request.response(export.rejection));
         if (!HttpUtil.isKeepAlive(export.request.head())) {
             written.addListener(ChannelFutureListener.CLOSE);

@@ -1,5 +1,7 @@
 package meridian.telemetry.ingest;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -9,6 +11,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.server.AdminResponse;
@@ -40,6 +46,7 @@ record ExportRequest(HttpRequest head) {
     private static final int MESSAGE_TAG = 0x12;
 
     private static final int GRPC_UNAVAILABLE = 14;
+    private static final int CHECKED_BYTES = 16 << 10;
 
     /** Maps HTTP statuses to gRPC's codes. Clients repeat a request with none of these. */
     private static final Map<Integer, Integer> FINAL_CODES =
@@ -61,6 +68,10 @@ record ExportRequest(HttpRequest head) {
                 case Refusal refusal -> new Rejection(refusal.code().status(), Tasks.messageOf(refusal));
                 case Throwable _ -> new Rejection(AdminResponse.UNAVAILABLE, "The node cannot store the request now.");
             };
+        }
+
+        boolean isDenial() {
+            return status == Refusal.Code.UNAUTHENTICATED.status() || status == Refusal.Code.PERMISSION_DENIED.status();
         }
 
         boolean isRetryable() {
@@ -128,6 +139,10 @@ record ExportRequest(HttpRequest head) {
                 AdminResponse.BAD_REQUEST,
                 "The call must have exactly one message.");
         byte[] message = isGrpc ? Arrays.copyOfRange(body, PREFIX_BYTES, body.length) : body;
+        require(
+                !type().equals(JSON) || message.length == 0 || beginsAsJson(message),
+                AdminResponse.BAD_REQUEST,
+                "The body is not a JSON object.");
         return Optional.of(new Payload(
                         signal(),
                         type().equals(JSON),
@@ -135,6 +150,28 @@ record ExportRequest(HttpRequest head) {
                         nowMillis,
                         Bytes.wrap(message)))
                 .filter(_ -> message.length > 0);
+    }
+
+    /** The worker decodes a request after it is acknowledged. This finds a client that sends something else, at a bounded cost. */
+    private boolean beginsAsJson(byte[] body) {
+        int read = 0;
+        try (InputStream in = encoding().equals("gzip")
+                ? new GZIPInputStream(new ByteArrayInputStream(body))
+                : new ByteArrayInputStream(body)) {
+            byte[] beginning = in.readNBytes(CHECKED_BYTES);
+            read = beginning.length;
+            try (JsonParser json =
+                    Json.MAPPER.createParser(Bytes.wrap(beginning).toUtf8())) {
+                if (json.nextToken() != JsonToken.START_OBJECT) {
+                    return false;
+                }
+                json.skipChildren();
+                return true;
+            }
+        } catch (IOException _) {
+            // The beginning of a longer body is incomplete.
+            return read == CHECKED_BYTES;
+        }
     }
 
     FullHttpResponse response(@Nullable Rejection rejection) {

@@ -115,7 +115,9 @@ public final class LocalRecords implements AutoCloseable {
             metric.putObject("gauge")
                     .putArray("dataPoints")
                     .addObject()
-                    .put("timeUnixNano", Long.toString(node.environment().clock().unixNanos()))
+                    .put(
+                            "timeUnixNano",
+                            Long.toString(node.environment().clock().unixNanos()))
                     .put("asInt", 1);
             add(source, Payload.Signal.METRICS, metric);
         }

@@ -78,7 +78,10 @@ public final class Searches {
 
             @Nullable String trace,
             @Nullable String span,
-            @JsonPropertyDescription("KEY=VALUE, also of a body that is JSON.") @Nullable String attribute,
+
+            @JsonPropertyDescription("KEY=VALUE, also of a body that is JSON.") @Nullable
+            String attribute,
+
             @Nullable Integer limit) {}
 
     public record MetricSearch(

@@ -1,14 +1,14 @@
 package meridian.sql.telemetry;
-import meridian.telemetry.api.Attributes;
-import java.util.List;
 
 import io.opentelemetry.proto.logs.v1.LogRecord;
 import io.opentelemetry.proto.logs.v1.LogsDataOrBuilder;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.telemetry.api.Attributes;
 import meridian.telemetry.api.Searches;
 import meridian.telemetry.api.TelemetryTable;
 
@@ -35,9 +35,7 @@ final class LogRows {
                 List<LogRecord> records = scope.getScope().getName().equals(Attributes.NODE_SCOPE)
                         ? OutputLines.join(scope.getLogRecordsList())
                         : scope.getLogRecordsList();
-                records.stream()
-                        .filter(_ -> batch.takesMore())
-                        .forEach(log -> add(log, source, batch));
+                records.stream().filter(_ -> batch.takesMore()).forEach(log -> add(log, source, batch));
             }
         }
     }
@@ -67,7 +65,9 @@ final class LogRows {
     static int severityIn(String text) {
         Matcher number = NUMERIC_LEVEL.matcher(text);
         if (number.find()) {
-            return List.of(Searches.Level.values()).get(Integer.parseInt(number.group(1)) - 1).number();
+            return List.of(Searches.Level.values())
+                    .get(Integer.parseInt(number.group(1)) - 1)
+                    .number();
         }
         Matcher level = LEVEL.matcher(text);
         return level.find()

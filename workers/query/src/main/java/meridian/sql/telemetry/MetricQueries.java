@@ -1,5 +1,4 @@
 package meridian.sql.telemetry;
-import meridian.telemetry.api.Attributes;
 
 import static meridian.server.Refusal.Code.INVALID;
 import static meridian.server.Refusal.Code.REFUSED;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import meridian.server.Refusal;
 import meridian.server.config.Kind;
 import meridian.sql.DuckDb;
+import meridian.telemetry.api.Attributes;
 import meridian.telemetry.api.MetricType;
 import meridian.telemetry.api.Results;
 import meridian.telemetry.api.Searches;
@@ -44,8 +44,11 @@ final class MetricQueries {
     private static List<Results.Metric> describe(DuckDb database, Selection points, int limit) {
         String sql = """
                 SELECT metric_name, upper(arg_max(metric_type, newest)), arg_max(metric_unit, newest), arg_max(metric_description, newest),
-                  list_sort(list_distinct(flatten(list(DISTINCT json_keys(attributes)))))[:%d]
-                FROM (SELECT metric_name, metric_type, metric_unit, metric_description, attributes, max(timestamp) AS newest %s GROUP BY ALL)
+                  list_sort(list_distinct(flatten(list(DISTINCT json_keys(attributes)))))[:%d], bool_or(has_bounds)
+                FROM (
+                  SELECT metric_name, metric_type, metric_unit, metric_description, attributes, max(timestamp) AS newest,
+                    bool_or(isfinite(explicit_bounds[1])) AS has_bounds
+                  %s GROUP BY ALL)
                 GROUP BY metric_name ORDER BY metric_name LIMIT %d""".formatted(KEYS_MAX, points, limit);
         return database.rows(sql, row -> {
             MetricType type = MetricType.valueOf(row.getString(2));
@@ -54,7 +57,8 @@ final class MetricQueries {
                     type,
                     row.getString(3),
                     row.getString(4),
-                    type.statistics(),
+                    // Micrometer's timers have no buckets by default, and so no percentiles.
+                    (type == MetricType.HISTOGRAM && !row.getBoolean(6) ? MetricType.SUMMARY : type).statistics(),
                     list(row, 5, String.class));
         });
     }
@@ -76,7 +80,7 @@ final class MetricQueries {
         Refusal.unless(
                 metric.statistics().contains(statistic),
                 INVALID,
-                "The statistics of a %s are %s."
+                "The statistics of this %s are %s."
                         .formatted(
                                 Kind.written(metric.type()),
                                 metric.statistics().stream().map(Kind::written).collect(Collectors.joining(", "))));
@@ -156,7 +160,7 @@ final class MetricQueries {
                         rows.getDouble(7),
                         list(rows, 8, Double.class),
                         list(rows, 9, Long.class),
- rows.getLong(10)));
+                        rows.getLong(10)));
             }
             List<Results.Point> points = steps.points(statistic);
             if (!points.isEmpty() && lines.add(new Results.Line(name, points)) && lines.size() > scan.limit() + 1) {

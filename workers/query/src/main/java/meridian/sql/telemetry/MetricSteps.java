@@ -1,8 +1,8 @@
 package meridian.sql.telemetry;
-import java.util.ArrayList;
 
 import static meridian.server.Refusal.Code.REFUSED;
 
+import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
@@ -250,7 +250,9 @@ final class MetricSteps {
     private void endSeries(Sample last) {
         if (type == MetricType.GAUGE) {
             endGauge(last);
-        } else if (lastStepIncrease != 0 && last.stoppedMillis < last.millis && range.to() - last.millis < 2 * (last.millis - previousSince)) {
+        } else if (lastStepIncrease != 0
+                && last.stoppedMillis < last.millis
+                && range.to() - last.millis < 2 * (last.millis - previousSince)) {
             double perMilli = lastStepIncrease / (last.millis - lastStep);
             for (long from = last.millis; from < range.to(); from = endOf(stepOf(from))) {
                 at(from).unreported += perMilli * (endOf(stepOf(from)) - from);
@@ -265,7 +267,8 @@ final class MetricSteps {
             endSeries(previous);
         }
         return steps.entrySet().stream()
-                .filter(each -> type != MetricType.GAUGE || each.getValue().values.getCount() > 0)
+                .filter(each ->
+                        type != MetricType.GAUGE || each.getValue().values.getCount() > 0)
                 .map(each -> new Results.Point(each.getKey(), valueOf(statistic, each.getValue(), each.getKey())))
                 .filter(point -> Double.isFinite(point.value()))
                 .toList();

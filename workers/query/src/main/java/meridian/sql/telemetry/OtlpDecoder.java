@@ -11,6 +11,11 @@ import com.google.protobuf.WireFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -30,6 +35,8 @@ final class OtlpDecoder {
 
     private static final int DEPTH_MAX = 40;
 
+    private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
+    private final CharBuffer decoded = CharBuffer.allocate(1024);
     private int values;
 
     /** The payload exceeds a limit. */
@@ -49,15 +56,19 @@ final class OtlpDecoder {
             throw new TooLarge();
         }
         if (payload.isJson()) {
-            try (JsonParser json = Json.MAPPER.createParser(bytes)) {
+            // The reader replaces what is not UTF-8, whereas the parser would refuse it.
+            try (JsonParser json = Json.MAPPER.createParser(
+                    new InputStreamReader(new ByteArrayInputStream(bytes), StandardCharsets.UTF_8))) {
                 json.nextToken();
                 new OtlpDecoder().readObject(json, builder, 0);
             } catch (IllegalArgumentException e) {
                 throw new IOException(e);
             }
         } else {
-            new OtlpDecoder().countFields(CodedInputStream.newInstance(bytes), builder.getDescriptorForType(), 0);
-            builder.mergeFrom(bytes);
+            byte[] valid = payload.isGzipped() ? bytes : bytes.clone();
+            new OtlpDecoder()
+                    .checkFields(CodedInputStream.newInstance(valid), valid, builder.getDescriptorForType(), 0);
+            builder.mergeFrom(valid);
         }
         return builder;
     }
@@ -69,7 +80,8 @@ final class OtlpDecoder {
         }
     }
 
-    private void countFields(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    /** Counts the values, and repairs the strings among the bytes. */
+    private void checkFields(CodedInputStream in, byte[] bytes, Descriptor type, int depth) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int start = in.getTotalBytesRead();
@@ -78,13 +90,30 @@ final class OtlpDecoder {
                     && field.getType() == FieldDescriptor.Type.MESSAGE
                     && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 int outer = in.pushLimit(in.readRawVarint32());
-                countFields(in, field.getMessageType(), depth + 1);
+                checkFields(in, bytes, field.getMessageType(), depth + 1);
                 in.popLimit(outer);
+            } else if (field != null
+                    && field.getType() == FieldDescriptor.Type.STRING
+                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                int length = in.readRawVarint32();
+                in.skipRawBytes(length);
+                repair(bytes, in.getTotalBytesRead() - length, length);
             } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP || !in.skipField(tag)) {
                 throw new IOException("OTLP has no groups");
             } else if (field == null || field.isPackable()) {
                 // An unknown field is kept in several objects, and each byte of a packed one may be a number.
                 count(4 + (in.getTotalBytesRead() - start) / Long.BYTES, depth);
+            }
+        }
+    }
+
+    /** Replaces each byte that is not UTF-8 with a question mark. Protobuf would refuse the whole request for one. */
+    private void repair(byte[] bytes, int offset, int length) {
+        ByteBuffer text = ByteBuffer.wrap(bytes, offset, length);
+        utf8.reset();
+        while (text.hasRemaining()) {
+            if (utf8.decode(text, decoded.clear(), true).isError()) {
+                text.put(text.position(), (byte) '?');
             }
         }
     }

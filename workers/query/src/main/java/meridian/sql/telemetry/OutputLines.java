@@ -71,7 +71,10 @@ final class OutputLines {
             return true;
         }
         boolean isFailure = hasFrames || severity >= Searches.Level.WARN.number();
-        return isFailure && (line.isEmpty() || line.equals(TRACEBACK) || EXCEPTION.matcher(line).lookingAt());
+        return isFailure
+                && (line.isEmpty()
+                        || line.equals(TRACEBACK)
+                        || EXCEPTION.matcher(line).lookingAt());
     }
 
     private static boolean isIndented(String line) {

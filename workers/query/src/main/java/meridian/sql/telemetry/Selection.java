@@ -46,8 +46,14 @@ final class Selection {
         if (pair != null) {
             String[] parts = split(pair);
             String pointer = pointerTo(parts[0]);
-            sql.append(" AND (%s = %s OR CASE WHEN starts_with(%s, '{') AND json_valid(%3$s) THEN list_contains(json_extract_string(%3$s, [%s, %s]), %2$s) END)"
-                    .formatted(attribute(column, parts[0]), literal(parts[1]), text, literal(pointer), literal(pointer.replace('.', '/'))));
+            sql.append(
+                    " AND (%s = %s OR CASE WHEN starts_with(%s, '{') AND json_valid(%3$s) THEN list_contains(json_extract_string(%3$s, [%s, %s]), %2$s) END)"
+                            .formatted(
+                                    attribute(column, parts[0]),
+                                    literal(parts[1]),
+                                    text,
+                                    literal(pointer),
+                                    literal(pointer.replace('.', '/'))));
         }
         return this;
     }

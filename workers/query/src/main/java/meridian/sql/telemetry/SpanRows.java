@@ -1,5 +1,4 @@
 package meridian.sql.telemetry;
-import meridian.server.probe.ProbeRequest;
 
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status;
@@ -7,6 +6,7 @@ import io.opentelemetry.proto.trace.v1.TracesDataOrBuilder;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import meridian.server.probe.ProbeRequest;
 import meridian.telemetry.api.Attributes;
 import meridian.telemetry.api.Results;
 import meridian.telemetry.api.TelemetryTable;
@@ -71,7 +71,8 @@ final class SpanRows {
     private static boolean isOfHealthCheck(Span span, Map<String, String> attributes) {
         return !attributes.containsKey(Attributes.UPSTREAM)
                 && (Values.id(span.getTraceId(), TRACE_ID_BYTES).equals(ProbeRequest.TRACE_ID)
-                        || Values.first(attributes, "user_agent.original", "http.user_agent").equals(ProbeRequest.AGENT));
+                        || Values.first(attributes, "user_agent.original", "http.user_agent")
+                                .equals(ProbeRequest.AGENT));
     }
 
     private static String kindOf(Span span) {

@@ -1,5 +1,6 @@
 package meridian.sql.telemetry;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.proto.logs.v1.LogsData;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.telemetry.api.Attributes;
 import meridian.telemetry.api.Payload;
 import meridian.telemetry.api.Results;
@@ -30,10 +32,11 @@ class LogsTest {
         LogsData.Builder data = LogsData.newBuilder();
         ScopeLogs.Builder scope = data.addResourceLogsBuilder().addScopeLogsBuilder();
         scope.getScopeBuilder().setName(Attributes.NODE_SCOPE);
-        text.lines().forEach(line -> scope.addLogRecordsBuilder()
-                .setTimeUnixNano(Tables.nanos(scope.getLogRecordsCount()))
-                .getBodyBuilder()
-                .setStringValue(line));
+        text.lines()
+                .forEach(line -> scope.addLogRecordsBuilder()
+                        .setTimeUnixNano(Tables.nanos(scope.getLogRecordsCount()))
+                        .getBodyBuilder()
+                        .setStringValue(line));
         return data;
     }
 
@@ -97,5 +100,20 @@ class LogsTest {
         assertThat(search(Map.of("level", "WARN"))).containsExactly(failed);
         assertThat(search(Map.of("attribute", "req.method=PUT"))).containsExactly(failed);
         assertThat(search(Map.of("attribute", "user.id=7"))).containsExactly(failed, served);
+    }
+
+    @Test
+    void a_byte_that_is_not_utf8_costs_only_itself() {
+        String json = """
+                {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"timeUnixNano": "%d", "body": {"stringValue": "thé"}}]}]}]}
+                """.formatted(Tables.nanos(9));
+        String protobuf =
+                output("caf#\nété").build().toByteString().toString(ISO_8859_1).replace("caf#", "café");
+
+        tables.add(
+                new Payload(Payload.Signal.LOGS, false, false, Tables.NOW, Bytes.wrap(protobuf.getBytes(ISO_8859_1))));
+        tables.add(new Payload(Payload.Signal.LOGS, true, false, Tables.NOW, Bytes.wrap(json.getBytes(ISO_8859_1))));
+
+        assertThat(search(Map.of())).containsExactly("caf?", "été", "th�");
     }
 }

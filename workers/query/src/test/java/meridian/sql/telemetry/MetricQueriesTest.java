@@ -1,6 +1,4 @@
 package meridian.sql.telemetry;
-import io.opentelemetry.proto.resource.v1.Resource;
-import io.opentelemetry.proto.metrics.v1.Gauge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,8 +6,10 @@ import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.Gauge;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.MetricsData;
+import io.opentelemetry.proto.resource.v1.Resource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -226,7 +226,7 @@ class MetricQueriesTest {
         assertThat(chart("depth", Statistic.AVG, 0, 120, 60)).containsExactly(3.0, 7.0);
         assertThat(chart("depth", Statistic.MAX, 0, 120, 60)).containsExactly(9.0, 7.0);
         assertThatThrownBy(() -> chart("depth", Statistic.P95, 0, 120, 60))
-                .hasMessage("The statistics of a gauge are sum, avg, min, max.");
+                .hasMessage("The statistics of this gauge are sum, avg, min, max.");
     }
 
     @Test
@@ -327,5 +327,21 @@ class MetricQueriesTest {
         tables.add(Payload.Signal.METRICS, data);
 
         assertThat(chart("depth", Statistic.SUM, 45, 135, 15)).containsExactly(3.0, 3.0, 3.0);
+    }
+
+    @Test
+    void a_timer_without_buckets_opens_with_its_mean() {
+        metric("web", "timer")
+                .getHistogramBuilder()
+                .setAggregationTemporality(AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA)
+                .addDataPointsBuilder()
+                .setTimeUnixNano(Tables.nanos(30))
+                .setCount(4)
+                .setSum(10);
+        tables.add(Payload.Signal.METRICS, data);
+
+        assertThat(MetricQueries.metric(tables.database, tables.scan(TelemetryTable.METRICS, Map.of("metric", "timer")))
+                        .onlyValue())
+                .contains(2.5);
     }
 }

@@ -1,5 +1,4 @@
 package meridian.sql.telemetry;
-import meridian.server.probe.ProbeRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -21,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import meridian.base.Bytes;
+import meridian.server.probe.ProbeRequest;
 import meridian.telemetry.api.Payload;
 import meridian.telemetry.api.Results;
 import meridian.telemetry.api.TelemetryTable;
