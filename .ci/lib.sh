@@ -47,6 +47,11 @@ install_flink() {
   [ -d "$FLINK_HOME" ] || micromamba create -q -y --no-deps -p "$folder" -c conda-forge apache-flink-libraries=2.2.0
 }
 
+# fetch_keycloak FOLDER: downloads keycloak-quarkus-dist.tar.gz.
+fetch_keycloak() {
+  ./mvnw -q -B -N dependency:copy -Dartifact=org.keycloak:keycloak-quarkus-dist:26.7.3:tar.gz -Dmdep.stripVersion -DoutputDirectory="$1"
+}
+
 # maven_with_packages FOLDER GOAL…: builds a project that depends on the Maven repository in $packages. What Maven has cached
 # from earlier packages has the same version, so it is deleted.
 maven_with_packages() {

@@ -1,6 +1,8 @@
 package meridian.sso;
 
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import meridian.access.ExternalId;
 
 /**
@@ -53,10 +55,12 @@ record Identity(String user, ExternalId owner, String subject, String email, Lis
                 .distinct()
                 .sorted()
                 .toList();
-        Failures.denyUnless(
-                !roles.isEmpty(),
-                "No rule of the identity provider " + provider + " admits "
-                        + (claims.subject() + " " + claims.first(Claims.EMAIL)).strip() + ".");
+        if (roles.isEmpty()) {
+            Set<String> used = new TreeSet<>();
+            spec.rules().forEach(rule -> used.addAll(rule.claims().keySet()));
+            throw Failures.denied("No rule of the identity provider " + provider + " admits "
+                    + (claims.subject() + " " + claims.first(Claims.EMAIL)).strip() + ". " + claims.describe(used));
+        }
         return roles;
     }
 

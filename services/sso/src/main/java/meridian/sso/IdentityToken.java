@@ -49,11 +49,12 @@ record IdentityToken(SignedJWT jwt, JWTClaimsSet unverified) {
                 && unverified.getAudience().contains(provider.audience());
     }
 
-    /** Providers name the client in different claims. */
+    /** Providers name the client in different claims. Without {@code azp}, the audience of an ID token is its client. */
     boolean isForPeopleOf(ProviderSpec provider) {
         return provider.servesPeople()
                 && provider.issuer().equals(unverified.getIssuer())
-                && (unverified.getAudience().contains(provider.clientId())
+                && ((unverified.getClaim("azp") == null
+                                && unverified.getAudience().contains(provider.clientId()))
                         || Stream.of("azp", "client_id", "cid", "appid")
                                 .map(unverified::getClaim)
                                 .anyMatch(provider.clientId()::equals));

@@ -3,6 +3,7 @@ package meridian.sso;
 import static meridian.server.Refusal.Code.UNAVAILABLE;
 import static meridian.server.Refusal.Code.UNKNOWN_OUTCOME;
 
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import io.micrometer.core.instrument.Counter;
 import java.util.Collections;
 import java.util.Map;
@@ -56,7 +57,11 @@ final class Logins {
     }
 
     SsoApi.Device beginDevice(String provider, String from) {
-        return atProvider(provider, from, OidcClient::beginDevice);
+        return atProvider(
+                provider,
+                from,
+                client -> client.beginDevice(
+                        new CodeVerifier(Secrets.random(node.environment().randomness()))));
     }
 
     SsoApi.DeviceState pollDevice(String provider, String code, String from) {

@@ -25,6 +25,7 @@ import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import com.nimbusds.oauth2.sdk.id.ClientID;
 import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import com.nimbusds.oauth2.sdk.token.RefreshToken;
@@ -87,10 +88,20 @@ record OidcClient(Provider provider) {
         (spec().scopes().isEmpty()
                         ? USUAL_SCOPES.stream()
                                 .filter(each -> supported.isEmpty() || supported.contains(each))
+                                .filter(each -> !each.equals(OFFLINE) || !isKeycloak())
                                 .toList()
                         : spec().scopes())
                 .forEach(scope::add);
         return scope;
+    }
+
+    /** Keycloak issues refresh tokens anyway. An offline one would replace the browser's session, and outlast a logout. */
+    private boolean isKeycloak() {
+        return endpoint("token_endpoint").getPath().endsWith("/protocol/openid-connect/token");
+    }
+
+    private boolean hasPkce() {
+        return provider.supported("code_challenge_methods_supported").contains(CodeChallengeMethod.S256.getValue());
     }
 
     private Optional<ClientAuthentication> authentication() {
@@ -143,20 +154,28 @@ record OidcClient(Provider provider) {
         return new Login(identify(claims, tokens), refreshTokenOf(tokens));
     }
 
-    SsoApi.Device beginDevice() {
-        DeviceAuthorizationRequest request = authentication()
+    /** A provider may require PKCE here too. The client gets the verifier as the beginning of its code, so any node can continue. */
+    SsoApi.Device beginDevice(CodeVerifier verifier) {
+        DeviceAuthorizationRequest.Builder request = authentication()
                 .map(DeviceAuthorizationRequest.Builder::new)
                 .orElseGet(() -> new DeviceAuthorizationRequest.Builder(client()))
                 .scope(scope())
-                .endpointURI(endpoint("device_authorization_endpoint"))
-                .build();
-        DeviceAuthorizationResponse response = send(request.toHTTPRequest(), DeviceAuthorizationResponse::parse);
+                .endpointURI(endpoint("device_authorization_endpoint"));
+        if (hasPkce()) {
+            request.customParameter(
+                            "code_challenge",
+                            CodeChallenge.compute(CodeChallengeMethod.S256, verifier)
+                                    .getValue())
+                    .customParameter("code_challenge_method", CodeChallengeMethod.S256.getValue());
+        }
+        DeviceAuthorizationResponse response =
+                send(request.build().toHTTPRequest(), DeviceAuthorizationResponse::parse);
         if (!response.indicatesSuccess()) {
             throw failure(response.toErrorResponse().getErrorObject());
         }
         DeviceAuthorizationSuccessResponse device = response.toSuccessResponse();
         return new SsoApi.Device(
-                device.getDeviceCode().getValue(),
+                verifier.getValue() + " " + device.getDeviceCode().getValue(),
                 device.getUserCode().getValue(),
                 Objects.requireNonNullElse(device.getVerificationURIComplete(), device.getVerificationURI())
                         .toString(),
@@ -165,7 +184,11 @@ record OidcClient(Provider provider) {
     }
 
     DevicePoll pollDevice(String code) {
-        TokenResponse response = request(new DeviceCodeGrant(new DeviceCode(code)));
+        String[] parts = code.split(" ", 2);
+        Failures.denyUnless(parts.length == 2 && !parts[1].isBlank(), "The device code is invalid: log in again.");
+        TokenResponse response = request(
+                new DeviceCodeGrant(new DeviceCode(parts[1])),
+                hasPkce() ? Map.of("code_verifier", parts[0]) : Map.of());
         String error = response.indicatesSuccess()
                 ? ""
                 : response.toErrorResponse().getErrorObject().getCode();
@@ -196,12 +219,16 @@ record OidcClient(Provider provider) {
     }
 
     private TokenResponse request(AuthorizationGrant grant) {
+        return request(grant, Map.of());
+    }
+
+    private TokenResponse request(AuthorizationGrant grant, Map<String, String> parameters) {
         URI endpoint = endpoint("token_endpoint");
-        TokenRequest request = authentication()
+        TokenRequest.Builder request = authentication()
                 .map(secret -> new TokenRequest.Builder(endpoint, secret, grant))
-                .orElseGet(() -> new TokenRequest.Builder(endpoint, client(), grant))
-                .build();
-        TokenResponse response = send(request.toHTTPRequest(), OIDCTokenResponseParser::parse);
+                .orElseGet(() -> new TokenRequest.Builder(endpoint, client(), grant));
+        parameters.forEach(request::customParameter);
+        TokenResponse response = send(request.build().toHTTPRequest(), OIDCTokenResponseParser::parse);
         provider.reportClientRefused(!response.indicatesSuccess()
                 && "invalid_client"
                         .equals(response.toErrorResponse().getErrorObject().getCode()));

@@ -169,7 +169,7 @@ final class Provider implements HTTPRequestSender, AutoCloseable {
 
     /** Returns a list of the discovery document. */
     List<String> supported(String field) {
-        return new Claims(metadata().discovery).all(field);
+        return new Claims(metadata().discovery, false).all(field);
     }
 
     /** Returns the claims of a valid token. An unknown key may be a new one, so the keys are downloaded again, but not often. */

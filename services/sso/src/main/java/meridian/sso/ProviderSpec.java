@@ -66,7 +66,7 @@ public record ProviderSpec(
                 fields.values(
                         "scopes",
                         Kinds.TEXT,
-                        "The scopes to request (default: those of email, profile, groups and offline_access that the provider has)."),
+                        "The scopes to request (default: those of email, profile, groups and offline_access that the provider has; Keycloak is not asked for the last)."),
                 new TreeMap<>(fields.namedValues(
                         "parameters",
                         Kinds.TEXT,

@@ -113,4 +113,12 @@ class IdentityTest {
     void unsafe_settings_are_refused(String yaml, String problem) {
         assertThatThrownBy(() -> parse(yaml)).hasMessageContaining(problem);
     }
+
+    @Test
+    void a_refusal_says_what_has_arrived() {
+        assertThatThrownBy(() ->
+                        person(Map.of("email", "a@example.org", "email_verified", false, "groups", List.of("/ops"))))
+                .hasMessageContainingAll(
+                        "email is not verified", "groups is \"/ops\"", "ref is missing", "email_verified");
+    }
 }

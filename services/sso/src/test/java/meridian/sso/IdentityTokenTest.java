@@ -103,4 +103,16 @@ class IdentityTokenTest {
                 FakeProvider.sign(FakeProvider.KEY, "first", new Payload("{\"a\":" + "[".repeat(20_000))),
                 "not a signed JWT");
     }
+
+    @Test
+    void the_token_of_another_client_is_not_a_persons_although_its_audience_is_their_client() {
+        ProviderSpec people = IdentityTest.parse(
+                "{issuer: '" + ISSUER + "', client-id: meridian, rules: [{claims: {sub: a}, roles: a}]}");
+
+        assertThat(IdentityToken.parse(with("azp", "worker")).isForPeopleOf(people))
+                .isFalse();
+        assertThat(IdentityToken.parse(with("azp", "meridian")).isForPeopleOf(people))
+                .isTrue();
+        assertThat(IdentityToken.parse(with("azp", null)).isForPeopleOf(people)).isTrue();
+    }
 }
