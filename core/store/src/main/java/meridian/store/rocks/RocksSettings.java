@@ -126,6 +126,10 @@ final class RocksSettings implements AutoCloseable {
     private BlockBasedTableConfig table() {
         return new BlockBasedTableConfig()
                 .setFormatVersion(FORMAT_VERSION)
+                // Whatever the format's version, RocksDB 11 would mark an index of evenly spread keys. RocksDB 10,
+                // which
+                // Meridian 1.0.0 has, takes that mark for damage, also in a snapshot that it receives.
+                .setUniformCvThreshold(-1)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setBlockSize(BLOCK_BYTES)
                 .setBlockCache(cache)
