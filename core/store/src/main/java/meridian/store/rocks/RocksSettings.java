@@ -126,9 +126,8 @@ final class RocksSettings implements AutoCloseable {
     private BlockBasedTableConfig table() {
         return new BlockBasedTableConfig()
                 .setFormatVersion(FORMAT_VERSION)
-                // Whatever the format's version, RocksDB 11 would mark an index of evenly spread keys. RocksDB 10,
-                // which
-                // Meridian 1.0.0 has, takes that mark for damage, also in a snapshot that it receives.
+                // Whatever the format's version, RocksDB 11 would mark an index of evenly spread keys.
+                // Meridian 1.0.0 has RocksDB 10, which takes that mark for damage.
                 .setUniformCvThreshold(-1)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setBlockSize(BLOCK_BYTES)

@@ -35,7 +35,11 @@ final class LogRows {
                 List<LogRecord> records = scope.getScope().getName().equals(Attributes.NODE_SCOPE)
                         ? OutputLines.join(scope.getLogRecordsList())
                         : scope.getLogRecordsList();
-                records.stream().filter(_ -> batch.takesMore()).forEach(log -> add(log, source, batch));
+                for (LogRecord log : records) {
+                    if (batch.takesMore()) {
+                        add(log, source, batch);
+                    }
+                }
             }
         }
     }

@@ -41,7 +41,10 @@ final class Selection {
         return this;
     }
 
-    /** As above, or a field of a text that is JSON. A dot in the key also leads into a nested object. */
+    /**
+     * Selects the rows that have {@code KEY=VALUE} as an attribute, or as a field of a text in JSON. A dot in the key
+     * also leads into a nested object.
+     */
     Selection withAttributeOrField(String column, String text, @Nullable String pair) {
         if (pair != null) {
             String[] parts = split(pair);
